@@ -1,11 +1,12 @@
 /** Starts this program again in a session of its own, and waits for its ready signal. */
-import { readSync } from 'node:fs';
+import { readSync, writeFileSync } from 'node:fs';
 import { systemClock } from './clock.ts';
-import { diskFileSystem } from './disk-file-system.ts';
+import { attempt, diskFileSystem } from './disk-file-system.ts';
 import { every } from './every.ts';
 import { openLogFile } from './log-file.ts';
 
 const RELAY_MS = 100;
+const CHUNK_BYTES = 64 * 1024;
 
 /** What the new process sends when it needs its parent no more. */
 export interface ReadySignal {
@@ -14,6 +15,7 @@ export interface ReadySignal {
 
 /**
  * Copies what the new process writes to stderr until it is ready or has ended, and resolves to its exit code or its signal.
+ * Rejects with FileError if it has failed, and its log has no room.
  * @param logPath gets its stderr. The file is removed, unless the new process has renamed it
  */
 export function startInBackground(
@@ -32,7 +34,7 @@ export function startInBackground(
   });
   let position = 0;
   const relay = (): void => {
-    const bytes = Buffer.allocUnsafe(64 * 1024);
+    const bytes = Buffer.allocUnsafe(CHUNK_BYTES);
     const count = readSync(log, bytes, 0, bytes.length, position);
     if (count === 0) return;
     position += count;
@@ -43,10 +45,16 @@ export function startInBackground(
   return new Promise<ReadySignal | number | NodeJS.Signals>((resolve, reject) => {
     child.once('message', resolve).once('error', reject);
     child.once('exit', (code, signal) => resolve(signal ?? code ?? 1));
-  }).finally(() => {
-    stopRelaying();
-    relay();
-    if (child.connected) child.disconnect();
-    child.unref();
-  });
+  })
+    .finally(() => {
+      stopRelaying();
+      relay();
+      if (child.connected) child.disconnect();
+      child.unref();
+    })
+    .then((result) => (typeof result === 'object' || result === 0 ? result : (checkRoom(logPath), result)));
 }
+
+/** A full disk drops the messages of the new process. Throws FileError. */
+const checkRoom = (logPath: string): void =>
+  attempt('write', logPath, () => writeFileSync(logPath, Buffer.alloc(CHUNK_BYTES, '.')));

@@ -61,7 +61,11 @@ function isFileAt(path: string, fd: number): boolean {
 
 function claimed(file: LockedFile): DirectoryLock {
   ftruncateSync(file.fd);
-  writeSync(file.fd, `${ownId()}\n`, 0);
+  try {
+    writeSync(file.fd, `${ownId()}\n`, 0);
+  } catch {
+    // The lock holds without the id, and the commands that free a full disk need it.
+  }
   let isHeld = true;
   return {
     warning: undefined,

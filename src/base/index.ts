@@ -26,7 +26,7 @@ export { asError, isError, messageOf } from './errors.ts';
 export { EventLoopDelay, eventLoopTimes } from './event-loop-delay.ts';
 export { every } from './every.ts';
 export { extended } from './extended.ts';
-export { diskFileSystem, writeReport } from './disk-file-system.ts';
+export { attempt, diskFileSystem, writeReport } from './disk-file-system.ts';
 export { readUnsized, streamOfFile } from './file-stream.ts';
 export {
   FileError,
@@ -93,4 +93,4 @@ export { printable } from './printable.ts';
 export { isBun } from './runtime.ts';
 export { startInBackground, type ReadySignal } from './background.ts';
 export { appendTo, keepBounded, olderPartOf } from './log-file.ts';
-export { DETACHED_VARIABLE, Project, realPath, type ProjectRecord, type ProjectService } from './project.ts';
+export { FILE_MODE } from './disk-directories.ts';

@@ -10,8 +10,8 @@ import { requiresSignIn } from './sign-in-rules.ts';
 /** Has the guards of the last start, one on each line. It is empty in a folder that was opened on purpose. */
 const GUARDS_FILE = 'ottla-guards';
 
-/** `sasl` and `tls` are what the metadata shows of a start without that file. It does not show whether TLS required certificates. */
-const NAMES = { 'sign-in': 'sign-in', sasl: 'sign-in', tls: 'TLS', acls: 'ACLs' } as const;
+/** `sasl` and `tls` are what the metadata shows of a start without that file. It does not show whether TLS required certificates. `unknown` is for a copy whose source has not told. */
+const NAMES = { 'sign-in': 'sign-in', sasl: 'sign-in', tls: 'TLS', acls: 'ACLs', unknown: 'sign-in' } as const;
 type Guard = keyof typeof NAMES;
 
 /** The first line of the file in a clone or a restore that has not been started. */
@@ -21,7 +21,8 @@ const COPY = 'copy';
 const GUARD_OF_PROTOCOL = [undefined, 'tls', 'sasl', 'sasl'] as const;
 
 const textOf = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join('');
-const guardsOf = (protocols: readonly number[]): Guard[] => protocols.flatMap((each) => GUARD_OF_PROTOCOL[each] ?? []);
+const guardsOf = (protocols: readonly number[] | undefined): Guard[] =>
+  protocols?.flatMap((each) => GUARD_OF_PROTOCOL[each] ?? []) ?? ['unknown'];
 const storedIn = (fs: FileSystem, folder: string): string | undefined =>
   readFileIfThere(fs, join(folder, GUARDS_FILE))?.toString('utf8');
 const isCopy = (stored: string | undefined): boolean => stored?.startsWith(COPY) ?? true;
@@ -50,12 +51,12 @@ export function storeFormerGuards(fs: FileSystem, folder: string): boolean {
 
 /**
  * Gives the folders of a clone or a restore the guards of their source, unless a start has decided about them. Throws FileError.
- * @param protocols Kafka's numbers of the source's security protocols
+ * @param protocols Kafka's numbers of the source's security protocols; undefined if they are unknown
  */
 export function guardCopy(
   fs: FileSystem,
   brokers: readonly { readonly folder: string }[],
-  protocols: readonly number[],
+  protocols: readonly number[] | undefined,
 ): void {
   const guards = guardsOf(protocols);
   for (const { folder } of guards.length === 0 ? [] : brokers)
@@ -63,7 +64,7 @@ export function guardCopy(
 }
 
 /** What the start of a copy needs, with a space before each flag. */
-export const flagsForCopy = (protocols: readonly number[], hasAcls: boolean): string =>
+export const flagsForCopy = (protocols: readonly number[] | undefined, hasAcls: boolean): string =>
   hasAcls ? ' --secure --acls' : guardsOf(protocols).length > 0 ? ' --secure' : '';
 
 function lastStartIn(fs: FileSystem, path: string): LastStart {
@@ -116,6 +117,7 @@ function guardsOfStart({ config, listeners }: Start): Record<Guard, boolean> {
     hasSignIn || names.some((name) => listenerProtocol(config, name)?.includes(part));
   return {
     'sign-in': hasSignIn,
+    unknown: hasSignIn,
     sasl: has('SASL'),
     tls: has('SSL'),
     acls: Boolean(config.get('authorizer.class.name')),
@@ -130,7 +132,8 @@ function refuseMissing(folder: string, stored: string | undefined, aclCount: num
   if (missing.length === 0 || start.config.layer(configSource.staticBroker).get(UNGUARDED)?.trim() === 'true') return;
   const named = missing.map((guard) => NAMES[guard]).join(' and ');
   const origin = isCopy(stored) ? 'is a copy of a cluster' : 'was last served';
-  const had = stored === undefined ? `has ${counted(aclCount, 'ACL')}` : `${origin} with ${named}`;
+  const known = missing.includes('unknown') ? 'of which it is not known whether it has sign-in' : `with ${named}`;
+  const had = stored === undefined ? `has ${counted(aclCount, 'ACL')}` : `${origin} ${known}`;
   const flags = [...(hasSignIn ? [] : ['--secure']), ...(missing.includes('acls') ? ['--acls'] : [])];
   const message =
     `${folder} ${had}, and this start would ${hasSignIn ? 'let every user do' : 'let clients without a password do'} ` +

@@ -22,4 +22,5 @@ export { readSettingsOfAnyNode, type SettingsOfAnyNode } from './voter-settings.
 export { managesEtcdByDefault } from './default-store.ts';
 export { partRules } from './validation.ts';
 export { httpRequiresSignIn, listenerForHttp, requiresSignIn, takesUnsignedTokens } from './sign-in-rules.ts';
+export { watchFolder } from './watch-folder.ts';
 export { checkGuards, flagsForCopy, guardCopy, storeFormerGuards } from './guarded-folder.ts';

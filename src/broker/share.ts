@@ -103,22 +103,25 @@ export class LazyShare implements ShareAccess {
   }
 
   #import(): Promise<Share> {
-    return (this.#loading ??= import('../share/index.ts').then(({ Share }) => {
-      const { cluster, config, pool, networkClock, logger } = this.#options;
-      const image = () => cluster.image();
-      const topics = autoTopics({ cluster, forward: undefined, config, clock: networkClock, logger });
-      const share = new Share({
-        ...this.#options,
-        settings: shareSettings(config, image, logger),
-        image,
-        stateTopic: this.stateTopic,
-        createTopic: (name, configs) => topics.create([name], undefined, configs),
-        buffers: pool,
-      });
-      if (this.#isClosed) share.close();
-      else for (const [partition, leader] of this.#elected) share.coordinator.elected(partition, leader);
-      this.#elected.clear();
-      return (this.#share = share);
-    }));
+    return (this.#loading ??= import('../share/index.ts')
+      .finally(() => (this.#loading = undefined))
+      .then(({ Share }) => {
+        if (this.#share !== undefined) return this.#share;
+        const { cluster, config, pool, networkClock, logger } = this.#options;
+        const image = () => cluster.image();
+        const topics = autoTopics({ cluster, forward: undefined, config, clock: networkClock, logger });
+        const share = new Share({
+          ...this.#options,
+          settings: shareSettings(config, image, logger),
+          image,
+          stateTopic: this.stateTopic,
+          createTopic: (name, configs) => topics.create([name], undefined, configs),
+          buffers: pool,
+        });
+        if (this.#isClosed) share.close();
+        else for (const [partition, leader] of this.#elected) share.coordinator.elected(partition, leader);
+        this.#elected.clear();
+        return (this.#share = share);
+      }));
   }
 }

@@ -1,20 +1,21 @@
 /** The process that the user has called with `--detach`. It reads no other flag, so that the broker begins as early as possible. */
 import { join } from 'node:path';
-import { DETACHED_VARIABLE, diskFileSystem, messageOf, Project, startInBackground } from '../base/index.ts';
+import { diskFileSystem, messageOf, startInBackground } from '../base/index.ts';
+import { DETACHED_VARIABLE, projectAt } from '../project/index.ts';
 
-/** Whether this process is to start another. It also changes the argument `-d` without a folder to `--detach`. */
+/** Whether this process is to start another. */
 export function isDetaching(): boolean {
   const { argv, env } = process;
   if (argv[2] !== 'start') return false;
-  for (const [at, word] of argv.entries())
-    if (word === '-d' && (argv[at + 1] ?? '-').startsWith('-')) argv[at] = '--detach';
   const asksForHelp = argv.some((word) => /^(-h|--help|-V|--version)$/.test(word));
-  return argv.includes('--detach') && !asksForHelp && env[DETACHED_VARIABLE] === undefined;
+  return (
+    argv.some((word) => /^(--detach|-d|-d[pc].*)$/.test(word)) && !asksForHelp && env[DETACHED_VARIABLE] === undefined
+  );
 }
 
 export async function detach(): Promise<void> {
   try {
-    const project = Project.at(process.cwd(), process.env);
+    const project = await projectAt(process.cwd(), process.env);
     if (project === undefined) throw new Error('--detach needs a folder for its log: set HOME or XDG_STATE_HOME');
     diskFileSystem.makeDirectory(project.state);
     const logPath = join(project.state, `start-${process.pid}`);

@@ -1,6 +1,7 @@
 import { Command, Option } from 'commander';
 import { isError } from '../base/index.ts';
-import { formatAddress, type HttpAddress } from '../adapters/http/index.ts';
+import { formatAddress } from '../adapters/http/index.ts';
+import { ownCluster } from '../project/index.ts';
 import { printError } from '../launch/index.ts';
 import { controlAddress, controlEndpoint, controlTokenOption } from './control-options.ts';
 import { allowOption, checkKinds } from './finding-options.ts';
@@ -27,21 +28,37 @@ export function explainCommand(): Command {
     explain.addCommand(
       command
         .addOption(
-          new Option('--control <address>', 'the address given to `ottla start --control`')
+          new Option(
+            '--control <address>',
+            "the address given to `ottla start --control` (default: that of the project's broker)",
+          )
             .env('OTTLA_CONTROL_URL')
-            .argParser((text) => controlAddress(text.trim().replace(/^http:\/\/|\/$/g, '')))
-            .makeOptionMandatory(),
+            .argParser((text) => controlAddress(text.trim().replace(/^http:\/\/|\/$/g, ''))),
         )
         .addOption(controlTokenOption()),
     );
   return explain;
 }
 
+/** Rejects with a message for the user. */
+async function controlApi(command: Command): Promise<{ readonly url: string; readonly token: string | undefined }> {
+  const named = controlEndpoint(command);
+  if (named !== undefined) return { url: `http://${formatAddress(named)}`, token: named.token };
+  const own = await ownCluster(process.cwd(), process.env, '--control');
+  const { controlUrl: url, controlToken: token } = own?.service ?? {};
+  if (url !== undefined) return { url, token };
+  throw new Error(
+    own === undefined
+      ? 'no broker was started in this folder: name one with --control HOST:PORT'
+      : `the broker of the project in ${own.folder} has no control API: start it with --control 127.0.0.1:0`,
+  );
+}
+
 async function printText(command: Command, operation: string, parameters: object): Promise<void> {
-  const { control } = command.opts<{ readonly control: HttpAddress }>();
-  const token = controlEndpoint(command)?.token;
-  const url = `http://${formatAddress(control)}`;
+  let url: string | undefined;
   try {
+    const { token, ...api } = await controlApi(command);
+    url = api.url;
     const body = JSON.stringify(parameters);
     const response = await fetch(`${url}/${operation}`, {
       method: 'POST',
@@ -55,9 +72,9 @@ async function printText(command: Command, operation: string, parameters: object
   } catch (error) {
     const { message, cause } = error as Error;
     const why = isError(cause)
-      ? `${cause.message}; start the broker with --control ${formatAddress(control)}`
+      ? `${cause.message}; start the broker with --control ${URL.parse(url ?? '')?.host}`
       : message;
-    printError(new Error(`${url}: ${why}`));
+    printError(new Error(url === undefined ? why : `${url}: ${why}`));
     process.exitCode = EXIT_FAILED;
   }
 }

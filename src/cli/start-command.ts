@@ -51,15 +51,14 @@ export function startCommand(): Command {
   return new Command('start')
     .description('run a broker')
     .addOption(
-      new Option(
-        '--detach',
-        'run in the background, and return when clients can connect; also -d without a folder',
-      ).conflicts('stopWithStdin'),
+      new Option('-d, --detach', 'run in the background, and return when clients can connect').conflicts(
+        'stopWithStdin',
+      ),
     )
     .option('-p, --port <port>', `port to listen on, 0 for any free one (default ${DEFAULT_PORT})`, parsePort)
     .option('--host <address>', 'address to listen on and to advertise; 0.0.0.0 listens on all (default localhost)')
     .addOption(
-      new Option('-d, --data-dir <folder>', `folder for all data (default ${DEFAULT_DATA_DIR})`).conflicts('memory'),
+      new Option('--data-dir <folder>', `folder for all data (default ${DEFAULT_DATA_DIR})`).conflicts('memory'),
     )
     .option(
       '--brokers <count>',
@@ -179,7 +178,7 @@ export function startCommand(): Command {
     .allowExcessArguments()
     .action((_: unknown, command: Command) => {
       const [argument] = command.args;
-      if (argument !== undefined) command.error(refusalOf(argument));
+      if (argument !== undefined) command.error(refusalOf(argument, command.getOptionValue('detach') === true));
       if (command.getOptionValue('onRequest') === true) {
         if (process.argv.length > 4)
           command.error('error: --on-request takes no other flags: each request has its own');
@@ -189,7 +188,10 @@ export function startCommand(): Command {
       for (const name of ['turbulence', 'faults'] as const)
         if (options[name] !== undefined && options.isTest !== true)
           command.error(`error: --${name} is for tests: add --control 127.0.0.1:0, or use ottla run`);
-      return launch(options, testKit, unknownVariables(process.env));
+      // With both flags, the user has asked for a test broker.
+      const isForTests = options.startedBy !== undefined || (options.control !== undefined && options.memory === true);
+      const isKept = options.compose !== undefined && !isForTests;
+      return launch({ ...options, isKept }, testKit, unknownVariables(process.env));
     });
 }
 
@@ -240,9 +242,10 @@ export function launchOptions(command: Command): LaunchOptions {
 }
 
 /** `npm start --port 9192` passes on only the number, and Apache Kafka's scripts take the properties file without a flag. */
-function refusalOf(argument: string): string {
+function refusalOf(argument: string, isDetached: boolean): string {
   const ofYaml = /compose[^/]*$/i.test(argument) ? '--compose' : '--contents';
-  const fileFlag = /\.(ya?ml|json)$/i.test(argument) ? ofYaml : '--properties';
+  const isFolder = isDetached && !argument.endsWith('.properties');
+  const fileFlag = /\.(ya?ml|json)$/i.test(argument) ? ofYaml : isFolder ? '--data-dir' : '--properties';
   const option = `${/^\d+$/.test(argument) ? '--port' : fileFlag} ${argument}`;
   return `error: '${argument}' needs an option before it, such as ${option}; with npm: npm start -- ${option}`;
 }

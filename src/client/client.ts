@@ -21,6 +21,8 @@ export interface ClientOptions {
   readonly failsFast?: boolean | undefined;
   /** Gets the cause of each retry of a call that has already taken some seconds. */
   readonly onDelay?: ((cause: KafkaError) => void) | undefined;
+  /** A broker of another cluster fails the call with INCONSISTENT_CLUSTER_ID. */
+  readonly clusterId?: string | undefined;
 }
 
 export interface CallOptions {
@@ -79,7 +81,7 @@ export class Client {
     this.#failsFast = options.failsFast ?? false;
     this.#onDelay = options.onDelay;
     this.#main = this.lane();
-    this.#view = new ClusterView(transport, this.#main, this.lane());
+    this.#view = new ClusterView(transport, this.#main, this.lane(), options.clusterId);
     this.#closing = new Wakeup(clock);
   }
 

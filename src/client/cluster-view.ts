@@ -34,6 +34,7 @@ export class ClusterView {
   readonly #transport: Transport;
   readonly #lane: Lane;
   readonly #probeLane: Lane;
+  readonly #clusterId: string | undefined;
   #brokers: ReadonlyMap<number, BrokerAddress> = new Map();
   /** The leader of each partition, or the error code of a topic that may exist. */
   readonly #leaders = new Map<string, readonly LogIdentity[] | number>();
@@ -47,7 +48,8 @@ export class ClusterView {
   #wasReached = false;
 
   /** @param probeLane for requests to silent brokers, which must not delay other requests */
-  constructor(transport: Transport, lane: Lane, probeLane: Lane) {
+  constructor(transport: Transport, lane: Lane, probeLane: Lane, clusterId?: string) {
+    this.#clusterId = clusterId;
     this.#transport = transport;
     this.#lane = lane;
     this.#probeLane = probeLane;
@@ -67,6 +69,7 @@ export class ClusterView {
    * @param beforeNext runs before a further broker is asked, and rejects to end the call
    */
   async askAny<T>(deadline: Deadline, ask: (send: Send) => Promise<T>, beforeNext?: () => Promise<void>): Promise<T> {
+    if (this.#clusterId !== undefined && this.#brokers.size === 0) await this.refresh([], deadline);
     if (this.#transport.reachesControllers !== true) return this.#askInTurn(deadline, ask, beforeNext);
     const { controllerId } = await this.refresh([], deadline);
     const active = this.#brokers.get(controllerId);
@@ -155,6 +158,10 @@ export class ClusterView {
   }
 
   #store(response: MetadataResponse): MetadataResponse {
+    if (this.#clusterId !== undefined && response.clusterId !== this.#clusterId) {
+      const detail = `a broker of the cluster ${response.clusterId} answers at an address of ${this.#clusterId}`;
+      throw new KafkaError(ErrorCode.INCONSISTENT_CLUSTER_ID, undefined, detail);
+    }
     this.#brokers = new Map(response.brokers.map((broker) => [broker.nodeId, broker]));
     for (const { name, topicId, errorCode, partitions } of response.topics) {
       if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) this.#leaders.delete(name ?? '');

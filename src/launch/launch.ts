@@ -41,7 +41,9 @@ export async function launch(
   if (supervisor === undefined) for (const warning of warnings) logger.warn(warning);
   try {
     if (supervisor !== undefined) await joinProject(supervisor.nodeId);
-    const registration = options.detach === true ? await registerDetached(options, stopping, testKit) : undefined;
+    let registration = options.detach === true ? await registerDetached(options, stopping, testKit) : undefined;
+    // `ottla run --compose` waits for this start. Other starts register after their ready message, which then comes earlier.
+    if (options.compose !== undefined) registration ??= await registerForeground(options, stopping);
     const container = options.image === undefined ? undefined : openImage(options, process.env, logger);
     if (options.writeProperties !== undefined) return container?.writeProperties(options.writeProperties);
     const contents = await testKit.readContents(options);
@@ -69,15 +71,15 @@ export async function launch(
     let readyMessage: string | undefined;
     const print = (message: string): void => {
       readyMessage = message;
-      if (registration === undefined) process.stdout.write(message);
+      if (options.detach !== true) process.stdout.write(message);
     };
     const announce = (brokers: RunningBrokers, message: string): void =>
       onReady === undefined ? print(message) : onReady(plan, brokers, stopping, message);
     const { webConsole, proxyUrl } = await finishStart(plan, running, host, supervisor, announce, print);
     if (readyMessage === undefined || stopping.isRequested) return;
     const started = { plan, running, readyMessage, consoleUrl: webConsole?.url, proxyUrl, files };
-    if (registration === undefined) await registerForeground(options, started, stopping);
-    else registration.ready(options, started);
+    if ('brokers' in running) registration ??= await registerForeground(options, stopping);
+    registration?.ready(options, started);
   } catch (error) {
     if (!isUserError(error)) throw error;
     exitWith(await withOccupant(error, options.compose !== undefined));

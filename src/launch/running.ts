@@ -36,6 +36,7 @@ interface RunningController {
 /** Brokers to which clients can connect. */
 export interface RunningBrokers extends Pick<Stoppable, 'close'> {
   readonly brokers: readonly Pick<Broker, 'addresses' | 'metricsPort'>[];
+  readonly clusterId: string;
   /** Undefined for a cluster. */
   readonly single?: Broker | undefined;
   /** Sends a request to one of the brokers. */
@@ -104,6 +105,8 @@ export interface ControlledPlan extends Plan {
   readonly turbulenceSeed?: number | undefined;
   readonly proxy?: ProxyEndpoint | undefined;
   readonly faultsFile?: string | undefined;
+  /** Whether the records are a developer's, so that the control API must not delete them. */
+  readonly isKept?: boolean;
   /**
    * Changes a cluster at its first start, before it gets its contents.
    * @param previousSize the number of its brokers before this start

@@ -187,3 +187,15 @@ async function planCluster(
     newFolders,
   };
 }
+
+/** The folders on the disk of all nodes, also those of the further clusters of a compose file. */
+export function nodeFoldersOf(plan: StartPlan): string[] {
+  if (plan.isInMemory) return [];
+  const nodes = [plan, ...(plan.compose?.others ?? [])].flatMap((each) =>
+    [...each.brokers, each.controller ?? []].flat(),
+  );
+  const folders = nodes.flatMap(({ config }) =>
+    [...config.get('log.dirs'), config.get('metadata.log.dir') || []].flat(),
+  );
+  return [...new Set(folders.map((path) => resolve(path)))];
+}

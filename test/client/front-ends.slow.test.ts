@@ -46,7 +46,7 @@ function commands({ bootstrapServers }: TestBroker): FrontEnd {
     isHealthy: async () => (await run('cluster health')).code === 0,
     resetToStart: () => change('groups reset billing --to earliest --execute'),
     shiftBack: () => change('groups reset billing --shift-by -1 --execute'),
-    empty: () => change('topics empty orders'),
+    empty: () => change('topics empty orders --execute'),
     abort: () => change('transactions abort pay --execute'),
     deleteUser: () => change('users delete alice'),
   };

@@ -30,7 +30,7 @@ function producing(kafka: TestBroker, flags = '', servers = kafka.bootstrapServe
 }
 
 async function createAgain(kafka: TestBroker): Promise<void> {
-  await commandsFor(kafka.bootstrapServers).json('topics delete o');
+  await commandsFor(kafka.bootstrapServers).json('topics delete o --execute');
   await kafka.createTopics('o');
 }
 
@@ -168,7 +168,7 @@ test('a long read finds a topic that was created again after retention has remov
   expect(await samples.confirm()).toEqual([]);
   await createAgain(kafka);
   await kafka.produce('o', 'c', 'missed');
-  await commandsFor(kafka.bootstrapServers).json('topics empty o --before 1');
+  await commandsFor(kafka.bootstrapServers).json('topics empty o --execute --before 1');
   expect(await samples.confirm()).toMatchObject([{ message: expect.stringContaining('read at offset 1') }]);
   expect(await samples.confirm()).toEqual([]);
   client.close();
@@ -254,7 +254,7 @@ describe('in a cluster', () => {
   test('produce does not believe one broker that still has the deleted topic', async () => {
     const { producer, leader } = await startAtLeader(' --timeout 1s');
     await freezeMetadata(leader);
-    await commandsFor(cluster.bootstrapServers).json('topics delete o -X client.id=other');
+    await commandsFor(cluster.bootstrapServers).json('topics delete o --execute -X client.id=other');
     expect(await producer.end()).toMatchObject({
       code: 1,
       err: expect.stringMatching(/topic o: brokers \d and \d disagree whether it was deleted/),

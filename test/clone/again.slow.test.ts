@@ -90,7 +90,7 @@ describe('a source with another history', () => {
     ['with the same id', 'the source was truncated'],
   ])('a topic that was made again (%s) is copied again', async (kind, reason) => {
     const { source, clone } = await cloned();
-    await commandsFor(source.bootstrapServers).json('topics delete orders');
+    await commandsFor(source.bootstrapServers).json('topics delete orders --execute');
     await source.produce('orders', numbered(10, 15));
     await source.produce('orders', numbered(15, 20));
     if (kind !== '4.4') {
@@ -117,7 +117,7 @@ describe('a source with another history', () => {
 
   test('a deleted topic is removed', async () => {
     const { source, clone } = await cloned();
-    await commandsFor(source.bootstrapServers).json('topics delete orders');
+    await commandsFor(source.bootstrapServers).json('topics delete orders --execute');
     expect(await clone.run('--verify')).toMatchObject(difference(/only the folder has the topic orders/));
     expect(await clone.execute()).toMatch(/source has deleted them:\n {2}orders/);
     expect(await commandsFor((await broker({ from: clone.folder })).bootstrapServers).json('topics')).toEqual([]);
@@ -133,7 +133,7 @@ describe('a source with another history', () => {
     });
     const copying = clone.execute('--throttle 100000');
     await until(() => fault.count > 0);
-    await commandsFor(source.bootstrapServers).json('topics empty orders --before 38');
+    await commandsFor(source.bootstrapServers).json('topics empty orders --execute --before 38');
     fault.remove();
     await copying;
     await expectEqual(clone, source);
@@ -324,7 +324,7 @@ describe('an incomplete clone', () => {
     expect(running.output()).not.toContain('ottla start');
     await expect(broker({ dataDir: clone.folder })).rejects.toThrow(INCOMPLETE);
     await expect(broker({ from: clone.folder })).rejects.toThrow(INCOMPLETE);
-    const start = ottla(['start', '-d', clone.folder, '--brokers', '2', '-p', '0']);
+    const start = ottla(['start', '--data-dir', clone.folder, '--brokers', '2', '-p', '0']);
     expect([await start.ended, start.output()]).toEqual([1, expect.stringMatching(INCOMPLETE)]);
     expect(await clone.run('--verify')).toMatchObject(failure(INCOMPLETE));
     expect(await copiedBytes(clone)).toBeLessThan(395_000);
@@ -435,7 +435,7 @@ describe('refusals', () => {
     ['produce orders', /orders-0 has new records/],
     ['groups reset kitchen --to 3 --execute', /group kitchen has committed offsets/],
     ['groups delete kitchen', /offsets of group kitchen were deleted/],
-    ['topics empty orders --before 2', /records of orders-0 were deleted/],
+    ['topics empty orders --execute --before 2', /records of orders-0 were deleted/],
     ['configs set -t orders retention.ms=86400000', /topics, configs, ACLs, quotas or users have changed/],
     ['topics create later', /topics, configs, ACLs, quotas or users have changed/],
     ['quotas set -u alice consumer_byte_rate=5', /topics, configs, ACLs, quotas or users have changed/],
@@ -450,9 +450,9 @@ describe('refusals', () => {
   });
 
   test.each([
-    [['topics empty orders'], /records of orders-0 were deleted/],
+    [['topics empty orders --execute'], /records of orders-0 were deleted/],
     [
-      ['topics delete orders', 'produce orders --without-schema'],
+      ['topics delete orders --execute', 'produce orders --without-schema'],
       /topics, configs, ACLs, quotas or users have changed/,
     ],
     [['configs set -t _schemas segment.ms=86400000'], /topics, configs, ACLs, quotas or users have changed/],

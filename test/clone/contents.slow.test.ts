@@ -46,7 +46,7 @@ test('a clone has the records at their offsets, the log start offset, configs, g
     acls: [{ principal: 'alice', operations: ['Read'], topic: 'other' }],
   });
   const before = commandsFor(source.bootstrapServers, source.schemaRegistryUrl);
-  await before.json('topics empty orders --before 4');
+  await before.json('topics empty orders --execute --before 4');
   await before.json('quotas set -u alice producer_byte_rate=1000');
   const clone = cloneOf(source);
   await clone.execute();
@@ -216,7 +216,7 @@ test('no record expires earlier than at the source, whose first segment begins b
   const first = Date.now() - 6 * HOUR;
   for (const [index, record] of numbered(0, 6).entries())
     await source.produce('orders', { ...record, timestamp: first + index * HOUR });
-  await commandsFor(source.bootstrapServers).json('topics empty orders --before 1');
+  await commandsFor(source.bootstrapServers).json('topics empty orders --execute --before 1');
   const clone = cloneOf(source);
   await clone.execute();
   const copy = await broker({ from: clone.folder });

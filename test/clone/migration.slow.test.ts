@@ -48,8 +48,8 @@ describe('--verify', () => {
     (JSON.parse((await clone.run(`${flag} --json`)).out) as { comparedBytes: number }).comparedBytes;
 
   test.each([
-    ['topics empty orders --before 2', /No difference:\n.*has deleted.*: orders-0 before offset 2/],
-    ['topics empty orders', /No difference:\n.*: orders-0 before offset 5/],
+    ['topics empty orders --execute --before 2', /No difference:\n.*has deleted.*: orders-0 before offset 2/],
+    ['topics empty orders --execute', /No difference:\n.*: orders-0 before offset 5/],
     ['groups delete kitchen', /No difference:\n.*no longer has, of the groups: kitchen/],
     ['produce __amazon_msk_canary', /No difference:\n.*vendor's own topics: __amazon_msk_canary/],
   ])('names the result of `%s` at the source, and passes', async (line, named) => {
@@ -63,7 +63,7 @@ describe('--verify', () => {
   test('fails for records that have expired before they were copied', async () => {
     const { source, clone } = await cloned();
     await source.produce('orders', { value: 'new' });
-    await commandsFor(source.bootstrapServers).json('topics empty orders');
+    await commandsFor(source.bootstrapServers).json('topics empty orders --execute');
     expect(await clone.run('--verify')).toMatchObject(difference(/the folder ends at offset 5, and the source at 6/));
   });
 
@@ -115,7 +115,7 @@ describe('a later run', () => {
     await source.produce('gone', { value: 'x' });
     await clone.execute();
     const files = filesIn(clone.folder);
-    await commandsFor(source.bootstrapServers).json('topics delete gone');
+    await commandsFor(source.bootstrapServers).json('topics delete gone --execute');
     await produceLarge(source, 3);
     const fault = source.addFault({ api: 'Fetch', when: fetchesFrom(6), error: 'CORRUPT_MESSAGE' });
     expect(await clone.run('--execute --throttle 100000 --timeout 1s')).toMatchObject(

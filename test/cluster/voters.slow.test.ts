@@ -43,7 +43,7 @@ async function nodes() {
         `listeners=${roles.includes('broker') ? 'PLAINTEXT://127.0.0.1:0,' : ''}CONTROLLER://127.0.0.1:${ports[at]}`,
         `controller.quorum.voters=${voters.map((each) => `${each}@127.0.0.1:${ports[each === 1 ? firstAt : each]}`).join()}`,
       ];
-      return ottla(['start', '--no-metrics', '--no-schema-registry', '-d', folderOf(at), '-c', ...configs]);
+      return ottla(['start', '--no-metrics', '--no-schema-registry', '--data-dir', folderOf(at), '-c', ...configs]);
     },
     /** Answers ApiVersions as a controller of Apache Kafka does. */
     apacheKafka: async (id: number): Promise<void> => {
@@ -109,7 +109,7 @@ describe('several voters', () => {
     await printed(controller, CONTROLLER_READY);
     writeFileSync(join(folderOf(2), 'meta.properties'), '');
     await expectRefusal(
-      ottla(['start', '--brokers', '2', '-p', '0', '--no-metrics', '--no-schema-registry', '-d', folderOf(2)]),
+      ottla(['start', '--brokers', '2', '-p', '0', '--no-metrics', '--no-schema-registry', '--data-dir', folderOf(2)]),
       /one of several voters/,
     );
   });
@@ -222,7 +222,16 @@ describe('a controller with several bootstrap servers and no voters', () => {
   const configs = ['process.roles=controller', 'node.id=1', 'controller.listener.names=CONTROLLER'];
   const QUORUM = 'controller.quorum.bootstrap.servers=127.0.0.1:1,127.0.0.1:2';
   const start = (folder: string, ...more: string[]): Run =>
-    ottla(['start', '--no-metrics', '-d', folder, '-c', ...configs, 'listeners=CONTROLLER://127.0.0.1:0', ...more]);
+    ottla([
+      'start',
+      '--no-metrics',
+      '--data-dir',
+      folder,
+      '-c',
+      ...configs,
+      'listeners=CONTROLLER://127.0.0.1:0',
+      ...more,
+    ]);
 
   test('is refused with a new folder, and continues its own cluster with a warning', async () => {
     const folder = newFolder();

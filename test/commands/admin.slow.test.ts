@@ -23,13 +23,13 @@ describe('ottla topics', () => {
     const { run, json } = await started();
     expect((await run('topics')).out).toBe('NAME    PARTITIONS  REPLICAS\norders  2           1\n');
     await json('topics grow orders -p 3');
-    await json('topics empty orders -p 0 --before 1');
+    await json('topics empty orders --execute -p 0 --before 1');
     expect(await json('topics describe orders')).toMatchObject({
       configs: { 'retention.ms': '-1' },
       partitions: [{ start: 1, end: 3 }, { end: 0 }, { end: 0 }],
     });
-    expect(await json('topics empty orders')).toMatchObject([{ offset: 3 }, { offset: 0 }, { offset: 0 }]);
-    expect(await json('topics delete orders missing --if-exists')).toMatchObject([{ name: 'orders' }]);
+    expect(await json('topics empty orders --execute')).toMatchObject([{ offset: 3 }, { offset: 0 }, { offset: 0 }]);
+    expect(await json('topics delete orders missing --execute --if-exists')).toMatchObject([{ name: 'orders' }]);
     expect(await json('topics')).toEqual([]);
   });
 

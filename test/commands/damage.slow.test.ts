@@ -27,7 +27,16 @@ afterEach(async () => {
 test('for a deleted segment, the first choice loses nothing, and one command accepts the listed losses', async () => {
   const dataDir = join(folder, 'data');
   async function start() {
-    const run = ottla(['start', '-p', '0', '-d', dataDir, '--no-console', '--no-metrics', '--no-schema-registry']);
+    const run = ottla([
+      'start',
+      '-p',
+      '0',
+      '--data-dir',
+      dataDir,
+      '--no-console',
+      '--no-metrics',
+      '--no-schema-registry',
+    ]);
     const port = await ready(run);
     const stop = () => (run.process.kill(), run.ended);
     return { port, stop, ...commandsFor(`127.0.0.1:${port}`) };

@@ -69,12 +69,17 @@ test('counts leave out transaction markers and deleted records', async () => {
   await own.records('orders');
   expect(await json('groups')).toMatchObject([{ lag: 3, isExact: true }]);
   expect(await json('groups reset billing --to earliest')).toMatchObject({ offsets: [{ lag: 3 }] });
-  expect((await run('topics empty orders')).out).toBe(
+  for (const line of ['topics empty orders', 'topics delete orders'])
+    expect(await run(line)).toMatchObject({
+      code: 3,
+      out: expect.stringMatching(/WOULD DELETE[^]*Nothing was changed/),
+    });
+  expect((await run('topics empty orders --execute')).out).toBe(
     'Deleted 3 records and 1 aborted record. orders-0 starts at offset 8.\n',
   );
   expect(await json('groups')).toMatchObject([{ lag: 0, isExact: true }]);
   await own.produce('orders', 'last');
-  expect((await run('topics delete orders')).out).toBe('Deleted orders with 1 record.\n');
+  expect((await run('topics delete orders --execute')).out).toBe('Deleted orders with 1 record.\n');
 });
 
 test('a lag that is too large to read is an upper limit', async () => {
@@ -202,7 +207,7 @@ describe('after the clock of the broker was advanced', () => {
     await own.produce('orders', 'poison');
     await json('groups reset billing -t orders --to earliest --execute');
     await json('groups skip billing --execute');
-    await json('topics empty orders');
+    await json('topics empty orders --execute');
     await own.clock.advance('1 h');
     await json('topics send-back orders.DLT --execute');
     await own.clock.advance('1 h');

@@ -10,7 +10,7 @@ import { fileWith, scriptsFor } from '../support/kafka-script.ts';
 import { until } from '../support/until.ts';
 
 test.each([
-  ['topics empty orders', 'DeleteRecords'],
+  ['topics empty orders --execute', 'DeleteRecords'],
   ['groups reset billing -t orders --to latest --execute', 'ListOffsets'],
 ] as const)('`%s` does not continue with a topic that is created again between two attempts', async (line, api) => {
   const started = await broker({ topics: [{ name: 'orders', partitions: 2 }] });
@@ -21,7 +21,7 @@ test.each([
   const away = started.addFault({ api: 'Metadata', clientId: 'slow', close: 'before' });
   await away.wait();
   failing.remove();
-  await json('topics delete orders');
+  await json('topics delete orders --execute');
   await json('topics create orders -p 2');
   await started.produce('orders', { partition: 1, value: 'new' });
   away.remove();
@@ -34,7 +34,7 @@ const withOrders = (): Promise<TestBroker> =>
 
 /** The new topic has more records than the former one, so the former offsets are valid in it. */
 async function recreate(kafka: TestBroker): Promise<void> {
-  await commandsFor(kafka.bootstrapServers).json('topics delete orders -X client.id=other');
+  await commandsFor(kafka.bootstrapServers).json('topics delete orders --execute -X client.id=other');
   await kafka.produce('orders', 'd', 'e', 'f', 'g');
 }
 
@@ -95,7 +95,7 @@ test.each(['2.8', '4.0'] as const)(
     const { json } = commandsFor(kafka.bootstrapServers);
     await json('groups reset billing -t orders --to latest --execute');
     expect(await offsetsOf(kafka, 'billing')).toMatchObject([{ committed: 1 }]);
-    expect(await json('topics delete orders')).toMatchObject([{ name: 'orders' }]);
+    expect(await json('topics delete orders --execute')).toMatchObject([{ name: 'orders' }]);
   },
 );
 
@@ -131,8 +131,8 @@ test('a reset fails if it cannot tell which topic its commit has reached', async
 });
 
 test.each([
-  ['topics delete orders', 1],
-  ['topics delete orders --if-exists', 0],
+  ['topics delete orders --execute', 1],
+  ['topics delete orders --execute --if-exists', 0],
   ['topics delete --match ord.* --execute', 1],
   ['kafka-topics --delete --topic orders', 1],
 ])('a retry of `%s` leaves a new topic of that name', async (line, code) => {
@@ -154,7 +154,7 @@ test('`topics empty` leaves a topic that is created again after its first look a
   const kafka = await withOrders();
   let looks = 0;
   const away = kafka.addFault({ api: 'Metadata', clientId: 'slow', when: () => ++looks > 1, close: 'before' });
-  const running = run(kafka, 'topics empty orders -X client.id=slow');
+  const running = run(kafka, 'topics empty orders --execute -X client.id=slow');
   await away.wait();
   await recreate(kafka);
   away.remove();
@@ -165,7 +165,7 @@ test('`topics empty` leaves a topic that is created again after its first look a
 test.each(['', ' --partition 0'])(
   '`topics empty%s` fails if its request may have reached a new topic',
   async (flags) => {
-    const ran = await recreatedAfter(await withOrders(), 'DeleteRecords', `topics empty orders${flags}`);
+    const ran = await recreatedAfter(await withOrders(), 'DeleteRecords', `topics empty orders --execute${flags}`);
     expect(ran).toEqual({ code: 1, out: '', err: expect.stringContaining('the new topic may have lost records') });
   },
 );

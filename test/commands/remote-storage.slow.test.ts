@@ -17,10 +17,16 @@ const quick = Object.entries(QUICK).flatMap(([name, value]) => ['--config', `${n
 describe('ottla start --remote-storage', () => {
   test.each([
     ['with --memory', (remote: string) => ({ args: ['--memory', '--remote-storage', remote], env: {} })],
-    ['as a variable', (remote: string) => ({ args: ['-d', `${remote}-data`], env: { OTTLA_REMOTE_STORAGE: remote } })],
+    [
+      'as a variable',
+      (remote: string) => ({ args: ['--data-dir', `${remote}-data`], env: { OTTLA_REMOTE_STORAGE: remote } }),
+    ],
     [
       'with --brokers',
-      (remote: string) => ({ args: ['--brokers', '1', '-d', `${remote}-data`, '--remote-storage', remote], env: {} }),
+      (remote: string) => ({
+        args: ['--brokers', '1', '--data-dir', `${remote}-data`, '--remote-storage', remote],
+        env: {},
+      }),
     ],
   ])(
     '%s, old records move to the folder and stay readable',
@@ -48,12 +54,12 @@ describe('ottla start --remote-storage', () => {
 
   const data = join(folder, 'data');
   test.each([
-    [['-d', data, '--remote-storage', 'memory'], 'is for a single broker with --memory'],
+    [['--data-dir', data, '--remote-storage', 'memory'], 'is for a single broker with --memory'],
     [['--memory', '--brokers', '2', '--remote-storage', 'memory'], 'is for a single broker with --memory'],
-    [['-d', data, '--remote-storage', join(data, 'remote')], 'is in the data folder'],
-    [['-d', data, '--remote-storage', ''], '--remote-storage is empty'],
+    [['--data-dir', data, '--remote-storage', join(data, 'remote')], 'is in the data folder'],
+    [['--data-dir', data, '--remote-storage', ''], '--remote-storage is empty'],
     [
-      ['-d', data, '--remote-storage', folder, '-c', 'rsm.config.encryption.enabled=true'],
+      ['--data-dir', data, '--remote-storage', folder, '-c', 'rsm.config.encryption.enabled=true'],
       'rsm.config.encryption.enabled',
     ],
   ])(

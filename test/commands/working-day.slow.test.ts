@@ -1,23 +1,28 @@
 /** `ottla start --detach`, `status`, `logs` and `stop`, and the commands that find the project's broker. */
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import {
   appendFileSync,
+  chmodSync,
+  cpSync,
   existsSync,
   mkdirSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   statSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { createServer } from 'node:net';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
 import { runInNewContext } from 'node:vm';
 import { describe, expect, test } from '@jest/globals';
-import { GIT_IGNORE, probePort, Project } from '../../src/base/index.ts';
-import { startBroker } from '../../src/test-kit/index.ts';
+import { GIT_IGNORE, probePort } from '../../src/base/index.ts';
+import { allProjects, type Project } from '../../src/project/index.ts';
+import { attachBroker, startBroker } from '../../src/test-kit/index.ts';
 import { COMMAND, ottla, printed, SHELL } from '../support/command.ts';
 import { Clients, disconnectAll } from '../support/kafkajs-clients.ts';
 import { composeFile, FREE_PORTS, freePort, INIT_SCRIPT, TestProject } from '../support/project.ts';
@@ -26,7 +31,8 @@ import { eventually, until } from '../support/until.ts';
 const START = `start -d ${FREE_PORTS}`;
 const NOT_RUNNING = 'Ottla is not running for this project.\n';
 
-const stateOf = ({ folder }: TestProject): Project => Project.at(folder, process.env) as Project;
+const stateOf = ({ folder }: TestProject): Project =>
+  allProjects(process.env).find((each) => each.read()?.folder === folder) as Project;
 
 /** A stock client that has only what `ottla status --env` prints. */
 async function clientsOf(project: TestProject): Promise<Clients> {
@@ -210,7 +216,94 @@ test('status fails for a broker that does not answer', async () => {
   process.kill(pid, 'SIGSTOP');
   const { code, output } = await project.run('status').finally(() => process.kill(pid, 'SIGCONT'));
   expect(code).toBe(1);
-  expect(output).toMatch(new RegExp(`^Ottla is not answering[^]*No answer from +${bootstrapServers}\n`));
+  expect(output).toMatch(new RegExp(`^Ottla is not answering[^]*No answer from +${bootstrapServers},`));
+});
+
+test.each([
+  ['data', FREE_PORTS],
+  ['ottla-volumes', '--compose compose.yaml --no-console'],
+])('after %s was deleted, status fails, and a start leaves a broker that takes records', async (folder, flags) => {
+  const project = new TestProject({ 'compose.yaml': composeFile(await freePort()), 'init.sh': INIT_SCRIPT });
+  await project.output(`start -d ${flags}`);
+  rmSync(project.path(folder), { recursive: true });
+  expect(await project.output(`start -d ${flags}`)).toMatch(/^Ottla is ready/m);
+  await write(project, 'tea');
+  rmSync(project.path(folder), { recursive: true });
+  await project.output('status', 1);
+  await until(async () => !(await stateOf(project).hasProcesses()));
+});
+
+test('a service whose code was missing for a moment fails status, and answers again afterwards', async () => {
+  const project = new TestProject();
+  const installed = project.path('node_modules/ottla');
+  const install = (): void => {
+    cpSync(join(COMMAND, '../..'), join(installed, 'dist'), { recursive: true });
+    cpSync('package.json', join(installed, 'package.json'));
+    symlinkSync(resolve('node_modules'), join(installed, 'node_modules'));
+  };
+  install();
+  const start = [join(installed, 'dist/cli/main.js'), ...START.split(' ')];
+  execFileSync(process.execPath, start, { cwd: project.folder, stdio: 'ignore' });
+  rmSync(installed, { recursive: true });
+  expect(await project.output('status', 1)).toMatch(/No answer from +http:/);
+  expect(await project.output(START, 1)).toMatch(/does not work:\n.*http:.* does not answer\n/);
+  install();
+  expect(await project.output(START)).toMatch(/^Ottla runs already/);
+  expect(await (await fetch(`${(await project.status()).registryUrl}/subjects`)).json()).toEqual([]);
+});
+
+test("a command fails if another cluster answers at an address of the project's", async () => {
+  const project = new TestProject();
+  await using other = await startBroker({ topics: ['orders'] });
+  await project.output(START);
+  const [state, path] = [stateOf(project).read(), join(stateOf(project).state, 'record.json')];
+  const service = { ...state?.service, bootstrapServers: other.bootstrapServers };
+  writeFileSync(path, JSON.stringify({ ...state, service }));
+  for (const line of ['topics delete orders --execute', 'users set eve'])
+    expect(await project.output(line, 1)).toContain('INCONSISTENT_CLUSTER_ID');
+  expect(await other.records('orders')).toEqual([]);
+});
+
+test('the control API of a kept compose cluster deletes nothing, and explain finds it', async () => {
+  const project = new TestProject({ 'compose.yaml': composeFile(await freePort()), 'init.sh': INIT_SCRIPT });
+  await project.output('start -d --compose compose.yaml --no-console');
+  await write(project, 'tea');
+  await using kept = await attachBroker({
+    url: parseEnv(await project.output('status --env'))['OTTLA_CONTROL_URL'] ?? '',
+  });
+  const snapshot = await kept.snapshot();
+  for (const call of [
+    () => kept.clear(),
+    () => kept.reset(),
+    () => kept.restore(snapshot),
+    () => kept.clock.advance('30 days'),
+  ])
+    await expect(call()).rejects.toThrow('For a cluster of their own, run `ottla stop`');
+  expect(await kept.records('orders')).toHaveLength(1);
+  await project.output('explain findings');
+});
+
+test('run --compose waits for a start that is under way', async () => {
+  const project = new TestProject({
+    'compose.yaml': composeFile(await freePort()).replace('"init":', '"db": { "image": "postgres" }, "init":'),
+    'init.sh': INIT_SCRIPT,
+    'bin/docker': '#!/bin/sh\nuntil [ -f go ]; do sleep 0.05; done\n',
+  });
+  chmodSync(project.path('bin/docker'), 0o755);
+  const env = { PATH: `${project.path('bin')}:${process.env['PATH']}` };
+  const start = ottla('start --compose compose.yaml --no-console --with-services'.split(' '), {
+    cwd: project.folder,
+    env,
+  });
+  await until(() => stateOf(project) !== undefined);
+  const run = ottla(['run', '--compose', 'compose.yaml', '--', 'true'], { cwd: project.folder });
+  await printed(run, /Waiting for the start/);
+  project.write('go', '');
+  await printed(start, /Ottla is ready/);
+  expect({ code: await run.ended, output: run.output() }).toEqual({
+    code: 0,
+    output: expect.stringContaining('Using the cluster'),
+  });
 });
 
 test('logs has a tail, follows until the stop, and keeps the log small', async () => {
@@ -246,6 +339,45 @@ describe('stop', () => {
     expect(await project.output(START)).toMatch(/^Ottla is ready/m);
     stranger.kill('SIGUSR2');
     expect(await once(stranger, 'exit')).toEqual([null, 'SIGUSR2']);
+  });
+
+  test('--wipe deletes only the folder of the last start, and no other that has its path now', async () => {
+    const project = new TestProject({ 'bad.yaml': 'topics: [a b]' });
+    await project.output(`${START} --topics orders`);
+    await project.output('stop');
+    await project.output(`${START} --data-dir scratch --contents bad.yaml`, 1);
+    expect(await project.output('stop --wipe')).toContain(`users in ${project.path('scratch')}\n`);
+    await project.output(`${START} --data-dir scratch --contents missing.yaml`, 1);
+    expect(await project.output('stop --wipe')).toContain('no data to delete');
+    await project.output(START);
+    await project.output('stop');
+    renameSync(project.path('data'), project.path('first'));
+    cpSync(project.path('first'), project.path('data'), { recursive: true });
+    expect(await project.output('stop --wipe', 1)).toContain('is another folder than');
+    expect(readdirSync(project.path('data'))).toContain('meta.properties');
+  });
+
+  test('names a project whose folder is gone, and ignores a relative XDG_STATE_HOME', async () => {
+    const project = new TestProject({ 'gone/a': '' });
+    const [cwd, env] = [project.path('gone'), { HOME: project.folder, XDG_STATE_HOME: 'state' }];
+    await project.output(`${START} --memory`, 0, { cwd, env });
+    rmSync(cwd, { recursive: true });
+    expect(await project.output('status --all', 0, { env })).toContain(`running for ${cwd}\n`);
+    expect(await project.output('stop gone', 0, { env })).toBe(`Stopped Ottla for ${cwd}.\n`);
+    expect(await project.output('stop never', 1, { env })).toContain('no broker was started in');
+  });
+
+  test('works on a full disk, like status, logs and --wipe, and a start there says why it fails', async () => {
+    const project = new TestProject({ 'disk/a': '' });
+    const script = `mount -t tmpfs -o size=4m,nr_inodes=200 tmpfs disk && cd disk && export XDG_STATE_HOME="$PWD"
+      o() { "$0" "$COMMAND" "$@" 2>&1; echo "$1: $?"; }
+      o ${START}; head -c 5000000 /dev/zero >full; for n in $(seq 200); do touch $n; done 2>/dev/null
+      o status; o logs; o ${START}; o stop --wipe; ls -d data`;
+    const options = { cwd: project.folder, env: { ...process.env, COMMAND }, encoding: 'utf8' } as const;
+    const { stdout } = spawnSync('unshare', ['-rm', SHELL, '-c', script, process.execPath], options);
+    expect(stdout).toMatch(
+      /start: 0\nOttla is not working[^]*Full disk[^]*status: 1\n[^]*logs: 0\n.*ENOSPC.*\nstart: 1\n[^]*Deleting all.*\nstop: 0\n$/,
+    );
   });
 
   test("--wipe deletes neither a folder of the user, nor the user's file, nor data in use", async () => {
@@ -298,7 +430,7 @@ test("commands use the project's broker below its folder, unless anything names 
 
   expect(await project.output('status', 1, { cwd: project.path('other') })).toBe(NOT_RUNNING);
   await project.output('stop', 0, { cwd });
-  expect(await project.output('topics', 1)).toContain(`The broker of the project in ${project.folder} is not running`);
+  expect(await project.output('topics', 1)).toContain(`the broker of the project in ${project.folder} is stopped`);
 });
 
 test("a topic of an init script gets the contents' records once, also after a failed start, and a warning if it differs", async () => {

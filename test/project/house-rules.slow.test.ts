@@ -34,6 +34,7 @@ const LAYERS: Readonly<Record<string, number>> = {
   groups: 5,
   transactions: 5,
   client: 5,
+  project: 6,
   registry: 6,
   share: 6,
   tiered: 6,

@@ -171,7 +171,7 @@ test('a backup starts after the segments that were deleted since', async () => {
   const { store, dataDir } = await stopped();
   const backup = copyOf(dataDir);
   const original = await start(store, { dataDir });
-  await commandsFor(original.bootstrapServers).json('topics empty orders --partition 0 --before 1');
+  await commandsFor(original.bootstrapServers).json('topics empty orders --execute --partition 0 --before 1');
   await until(() => objectsOf(store, 'orders', '.log').length === 1);
   await original.stop();
   const logger = new RecordingLogger();

@@ -29,6 +29,7 @@ import {
 
 jest.setTimeout(180_000);
 
+const OPEN = { 'ottla.unguarded': true };
 const AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
 const DAY_MS = 24 * 3600_000;
 const SNAPSHOT = '_cluster/snapshot.json.gz';
@@ -96,6 +97,11 @@ describe('the preview', () => {
     expect({ code, output }).toEqual({ code: 1, output: expect.stringMatching(/^ottla: .* has nothing to restore/) });
   });
 });
+
+function changeSnapshot(store: string, change: object): void {
+  const snapshot = JSON.parse(gunzipSync(readFileSync(join(store, SNAPSHOT))).toString()) as object;
+  writeFileSync(join(store, SNAPSHOT), gzipSync(JSON.stringify({ ...snapshot, ...change })));
+}
 
 describe('a restored broker', () => {
   test('has topics, configs, records, schemas, offsets and quotas, without a local copy of the records', async () => {
@@ -177,9 +183,18 @@ describe('a restored broker', () => {
     else truncateSync(join(store, SNAPSHOT), 100);
     const { dataDir, output } = await restored(store);
     expect(output).toContain(`configs, schemas, committed offsets and ACLs: the snapshot is ${how}`);
-    const broker = await start(store, { dataDir });
+    const broker = await start(store, { dataDir, config: OPEN });
     await broker.clock.advance('30 days');
     expect(await valuesOf(broker, 'orders')).toEqual(valuesAt(1, 2, 3, 4));
+  });
+
+  test('starts without sign-in only on purpose if the snapshot is of release 0.6.0, which lacks the protocols', async () => {
+    const store = lostStore();
+    changeSnapshot(store, { securityProtocols: undefined });
+    const { dataDir, output } = await restored(store);
+    expect(output).toMatch(/ --secure\nIt is not known whether the former cluster had sign-in/);
+    await expect(start(store, { dataDir })).rejects.toThrow('it is not known whether it has sign-in');
+    expect(await valuesOf(await start(store, { dataDir, config: OPEN }), 'orders')).toEqual(valuesAt(1, 2, 3, 4));
   });
 
   test('keeps its ACLs', async () => {
@@ -206,11 +221,6 @@ describe('retention after a restore', () => {
     await until(() => objectsOf(store, 'orders').length === 2);
     await broker.stop();
     return store;
-  }
-
-  function changeSnapshot(store: string, change: object): void {
-    const snapshot = JSON.parse(gunzipSync(readFileSync(join(store, SNAPSHOT))).toString()) as object;
-    writeFileSync(join(store, SNAPSHOT), gzipSync(JSON.stringify({ ...snapshot, ...change })));
   }
 
   async function valuesAfterRetention(store: string, dataDir: string): Promise<unknown[]> {
@@ -391,7 +401,7 @@ describe('two clusters and one storage', () => {
     const [store, logger] = [lostStore(), new RecordingLogger()];
     rmSync(join(store, '_cluster'), { recursive: true });
     const before = filesIn(store);
-    const copy = await start(store, { dataDir: (await restored(store, '--read-only')).dataDir, logger });
+    const copy = await start(store, { dataDir: (await restored(store, '--read-only')).dataDir, logger, config: OPEN });
     await (await new Clients(copy).admin()).deleteTopics({ topics: ['orders'] });
     await copy.clock.advance('1 min');
     expect(filesIn(store)).toEqual(before);
@@ -405,7 +415,7 @@ describe('two clusters and one storage', () => {
     await broker.clock.advance('1 min');
     expect(filesIn(wrong)).toEqual([]);
     await until(() => warnings(logger).includes('lacks the segments that this cluster has uploaded'));
-    await commandsFor(broker.bootstrapServers).json('topics empty orders --partition 0 --before 5');
+    await commandsFor(broker.bootstrapServers).json('topics empty orders --execute --partition 0 --before 5');
     await until(() => objectsOf(wrong, 'orders').length === 2);
     expect(await valuesOf(broker, 'orders')).toEqual(valuesAt(5, 6, 7));
   });

@@ -68,7 +68,7 @@ test('each change is one line with principal, address and result', async () => {
       { topic: 'orders', 0: 0 },
     ],
     ['groups delete billing', 'DeleteGroups', 'Group:billing'],
-    ['topics delete orders', 'DeleteTopics', 'Topic:orders'],
+    ['topics delete orders --execute', 'DeleteTopics', 'Topic:orders'],
   ];
   await findCoordinator(await client(started), 'group', 'billing');
   for (const [command, action, resource, details] of steps) {

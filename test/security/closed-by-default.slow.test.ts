@@ -3,6 +3,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { Kafka } from 'kafkajs';
+import type { TestSecurity } from '../../src/test-kit/index.ts';
 import { readStartSettings } from '../../src/launch/plan/start-settings.ts';
 import { broker } from '../support/broker.ts';
 import { runCommand } from '../support/client-command.ts';
@@ -48,8 +50,7 @@ describe('a listener', () => {
     ],
     ['', { host: '0.0.0.0' }, {}],
     ['', { image: true as const }, {}],
-    ['', {}, { OTTLA_DEFAULT_HOST: '0.0.0.0' }],
-    ['localhost', {}, { OTTLA_DEFAULT_HOST: '0.0.0.0', KAFKA_LISTENERS: 'PLAINTEXT://localhost:9092' }],
+    ['localhost', {}, { KAFKA_LISTENERS: 'PLAINTEXT://localhost:9092' }],
   ])('has the host %j with %j and %j', (host, options, variables) => {
     const { listeners } = readStartSettings({ metrics: false, schemaRegistry: false, ...options }, variables);
     expect(listeners.map((each) => each.host)).toEqual([host]);
@@ -106,6 +107,51 @@ test.each([[[]], [['--brokers', '2']]])(
   },
   60_000,
 );
+
+test.each([
+  ['has users', { users: { payroll: 'secret' } }, 'with sign-in'],
+  ['does not list its users', { faults: 'denies' }, 'of which it is not known whether it has sign-in'],
+])(
+  'a clone over a plain listener needs sign-in if the source %s',
+  async (_, { users = {}, faults }: { users?: Record<string, string>; faults?: string }, expected) => {
+    const source = await broker({ users });
+    if (faults !== undefined)
+      source.addFault({ api: 'DescribeUserScramCredentials', error: 'CLUSTER_AUTHORIZATION_FAILED' });
+    await printed(ottla(['clone', '-b', source.bootstrapServers, '-d', data(), '--execute']), /start .* --secure/);
+    expect(await refusalOf()).toContain(`is a copy of a cluster ${expected}`);
+    await serveOnce(...secure());
+  },
+);
+
+test('security: true with ssl.client.auth=required admits only a client with a certificate', async () => {
+  const { addresses, security } = await broker({ security: true, config: { 'ssl.client.auth': 'required' } });
+  const { ca, key, cert, username, password } = security as TestSecurity;
+  const sasl = { mechanism: 'plain', username, password } as const;
+  const connect = async (ssl: object): Promise<string[]> => {
+    const admin = new Kafka({ brokers: addresses, ssl, sasl, retry: { retries: 0 }, logLevel: 0 }).admin();
+    return admin
+      .connect()
+      .then(() => admin.listTopics())
+      .finally(() => admin.disconnect());
+  };
+  await expect(connect({ ca })).rejects.toThrow(/connection|certificate/i);
+  expect(await connect({ ca, key, cert })).toEqual([]);
+});
+
+test('ssl.client.auth gets a warning for a listener with SASL that the user has configured', () => {
+  const config = new Map(
+    Object.entries({
+      listeners: 'SASL_SSL://:9092',
+      'security.inter.broker.protocol': 'SASL_SSL',
+      'sasl.mechanism.inter.broker.protocol': 'SCRAM-SHA-256',
+      'sasl.enabled.mechanisms': 'SCRAM-SHA-256',
+      'ssl.client.auth': 'required',
+    }),
+  );
+  expect(readStartSettings({ metrics: false, schemaRegistry: false, config }, {}).notes).toContain(
+    'ssl.client.auth does not apply to SASL_SSL, which has SASL: set listener.name.sasl_ssl.ssl.client.auth',
+  );
+});
 
 test('a refused start with --brokers leaves a single node as it is', async () => {
   await serveOnce(...secure());

@@ -67,7 +67,7 @@ const ACCIDENTS: Readonly<Record<string, Accident>> = {
   'a topic that is created again': {
     losesRecords: true,
     happen: async () => {
-      await run('topics delete orders');
+      await run('topics delete orders --execute');
       await cluster.createTopics(TOPIC);
     },
   },

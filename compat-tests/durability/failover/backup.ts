@@ -22,7 +22,7 @@ async function undoDeletion(scratch: string, store: string, afterCopy?: (voters:
     await voters.stopBrokers();
     for (const { dataFolder } of voters.brokers) output('cp', '-a', dataFolder, `${dataFolder}.backup`);
     await voters.start();
-    await voters.run('topics', 'delete', 'orders');
+    await voters.run('topics', 'delete', '--execute', 'orders');
     await voters.stopBrokers();
     for (const node of voters.brokers) {
       node.wipe();

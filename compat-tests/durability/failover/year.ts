@@ -118,7 +118,7 @@ async function starve(voters: Voters, seconds: number): Promise<void> {
     for (let round = 0; isStarved; round++) {
       const names = Array.from({ length: TOPICS_PER_ROUND }, (_, at) => `load-${round}-${at}`);
       await voters.run('topics', 'create', ...names, '--replication-factor', '3', '--timeout', '2m');
-      await voters.run('topics', 'delete', ...names, '--timeout', '2m');
+      await voters.run('topics', 'delete', '--execute', ...names, '--timeout', '2m');
     }
   } finally {
     clearTimeout(timer);

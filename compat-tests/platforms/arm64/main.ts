@@ -29,15 +29,15 @@ const topics = CODECS.map((name) => ({
   config: { 'compression.type': name === 'none' ? 'uncompressed' : name },
 }));
 writeFileSync(join(project, 'topics.json'), JSON.stringify({ topics }));
-let broker = await native.start('-d data --contents topics.json');
+let broker = await native.start('--data-dir data --contents topics.json');
 for (const codec of CODECS) await withKcat(broker, `-P -t ${codec}`, LINES);
 if (isLong)
   await tally.check('it respects the lock of an x64 broker', () =>
-    assert.rejects(arm.start('-d data'), /in use by another broker/),
+    assert.rejects(arm.start('--data-dir data'), /in use by another broker/),
   );
 await broker.end('SIGKILL');
 
-broker = await arm.start('-d data');
+broker = await arm.start('--data-dir data');
 await tally.check('it recovers a folder that a killed x64 broker wrote', async () => {
   for (const codec of CODECS) await assertLines(broker, codec, LINES);
 });
@@ -50,7 +50,7 @@ for (const [index, codec] of CODECS.entries()) {
 }
 await tally.check('its lock keeps out an x64 broker', async () => {
   assert.doesNotMatch(broker.output(), /by process id only/);
-  await assert.rejects(native.start('-d data'), /in use by another broker/);
+  await assert.rejects(native.start('--data-dir data'), /in use by another broker/);
 });
 for (const codec of isLong ? CODECS : [])
   await tally.check(`produce and consume work with ${codec}`, async () => {

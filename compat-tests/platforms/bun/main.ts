@@ -37,17 +37,17 @@ const topics = CODECS.map((name) => ({
   config: { 'compression.type': name === 'none' ? 'uncompressed' : name },
 }));
 writeFileSync(join(project, 'topics.json'), JSON.stringify({ topics }));
-let broker = await native.start('-d data --contents topics.json');
+let broker = await native.start('--data-dir data --contents topics.json');
 for (const codec of CODECS) await withKcat(broker, `-P -t ${codec}`, LINES);
 await tally.check('it respects the lock of a broker in Node', () =>
-  assert.rejects(bun.start('-d data'), /in use by another broker/),
+  assert.rejects(bun.start('--data-dir data'), /in use by another broker/),
 );
 await broker.end('SIGKILL');
 
-broker = await bun.start('-d data');
+broker = await bun.start('--data-dir data');
 await tally.check('its lock keeps out brokers in Node and in Bun', async () => {
   assert.doesNotMatch(broker.output(), /by process id only/);
-  for (const other of [native, bun]) await assert.rejects(other.start('-d data'), /in use by another broker/);
+  for (const other of [native, bun]) await assert.rejects(other.start('--data-dir data'), /in use by another broker/);
 });
 for (const [index, codec] of CODECS.entries()) {
   const sent = CODECS.at(index - 1);
@@ -73,13 +73,13 @@ await tally.check('the registry, the metrics and the console respond', async () 
 });
 await tally.check('after a kill, it stops cleanly, and Node finds no damage in its folder', async () => {
   await broker.end('SIGKILL');
-  broker = await bun.start('-d data');
+  broker = await bun.start('--data-dir data');
   await assertLines(broker, 'own', LINES);
   assert.equal(await broker.end('SIGTERM'), 0, broker.output());
   await outputOf(native.launch(['log', 'verify', 'data']));
 });
 await tally.check('it runs a local cluster', async () => {
-  const cluster = await bun.start('--brokers 3 -d cluster');
+  const cluster = await bun.start('--brokers 3 --data-dir cluster');
   await withKcat(cluster, '-P -t orders', LINES);
   await assertLines(cluster, 'orders', LINES);
   assert.equal(await cluster.end('SIGTERM'), 0, cluster.output());

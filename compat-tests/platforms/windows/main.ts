@@ -8,7 +8,7 @@ import { Tally } from '../../support/tally.ts';
 import { kcat, windowsNode } from '../../support/toolchain.ts';
 
 const FLAGS = [
-  '-d data --remote-storage remote',
+  '--data-dir data --remote-storage remote',
   'log.retention.check.interval.ms=200',
   'log.cleaner.backoff.ms=200',
   'log.segment.delete.delay.ms=0',
@@ -139,7 +139,9 @@ await tally.check('a detached broker is found, has a log, stops cleanly, and is 
 
 if (isLong)
   await tally.check('a folder as remote storage keeps apart the topics of a broker in memory', async () => {
-    broker = await windows.start(FLAGS.replace('-d data --remote-storage remote', '--memory --remote-storage shared'));
+    broker = await windows.start(
+      FLAGS.replace('--data-dir data --remote-storage remote', '--memory --remote-storage shared'),
+    );
     const topics = ['Orders', 'orders', 'aux.events'];
     for (const topic of topics) await fill(topic, 'remote.storage.enable=true', 'local.retention.bytes=1');
     for (const topic of topics) {

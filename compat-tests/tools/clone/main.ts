@@ -116,7 +116,7 @@ async function migrate(release: string, source: Source, folder: string, registry
       LIMIT_MS,
     );
     await killed.kill();
-    assert.match(await ended(ottla('start', '-p', '0', '-d', data, ...layout), 1), /incomplete clone/);
+    assert.match(await ended(ottla('start', '-p', '0', '--data-dir', data, ...layout), 1), /incomplete clone/);
   });
   await check(`the next run completes under load${values.long ? ', although a leader is killed' : ''}`, async () => {
     const copying = clone('--execute', '--throttle', values.long ? '300000' : '100000000');
@@ -156,7 +156,7 @@ async function migrate(release: string, source: Source, folder: string, registry
     await check(`the nodes ${ids.join()} start with etcd from a clone, and outlive the first`, () =>
       moveIntoVoters(source.addresses, ['codecs', 'readers'], ids, mkdtempSync(join(folder, 'voters')), ids[0] === 0),
     );
-  await withOttla(['-d', data, ...layout], async (address, ownRegistry) => {
+  await withOttla(['--data-dir', data, ...layout], async (address, ownRegistry) => {
     await check('the Java applications run at Ottla', async () => {
       const onLine = (line: string): void => {
         if (line.startsWith('ok ')) tally.ok(`${release}: ${line.slice(3)}`);

@@ -128,6 +128,8 @@ export class HttpListener {
     this.#http.then(
       (serve) => this.#secure(socket, connection, serve),
       (error: unknown) => {
+        // `npm ci` removes the files for a moment.
+        this.#http = undefined;
         logger.error(`${name} cannot be served`, { error });
         socket.destroy();
       },

@@ -1,6 +1,7 @@
 import { join, resolve } from 'node:path';
 import { counted, isError, messageOf, shellWord } from '../../base/index.ts';
 import { flagsForCopy, guardCopy } from '../../broker/index.ts';
+import { asValue, describeUsers, isKafkaError, type Client } from '../../client/index.ts';
 import { securityProtocols, type Properties } from '../../config/index.ts';
 import {
   CloneFolder,
@@ -54,8 +55,8 @@ interface Run {
   readonly commands: typeof Commands;
   readonly options: CloneOptions;
   readonly source: CloneSource;
-  /** Kafka's number of the security protocol, if the client signs in. */
-  readonly protocols: readonly number[];
+  /** Kafka's number of a security protocol with which clients sign in. Undefined if the source does not tell. */
+  readonly protocols: readonly number[] | undefined;
   readonly folder: CloneFolder;
   readonly selection: Selection;
 }
@@ -90,7 +91,8 @@ export async function runClone(
     const isFallback = options.schemaRegistry === undefined && folder.earlier?.usesRegistry !== true;
     const registry = hasRegistry ? { client: await session.registry(), isFallback } : undefined;
     const source = { client: await session.client(), registry, onThrottled: quotaNotes(session) };
-    const run = { session, commands, options, source, folder, selection, protocols: signInProtocols(properties) };
+    const protocols = await signInProtocols(properties, source.client);
+    const run = { session, commands, options, source, folder, selection, protocols };
     if (options.verify === true || options.verifyAll === true) return await verify(run);
     let earlier = await copy(run, undefined);
     while (earlier !== undefined) {
@@ -104,11 +106,15 @@ export async function runClone(
 }
 
 /** TLS counts only with a certificate of the client. */
-function signInProtocols(properties: Properties): number[] {
+async function signInProtocols(properties: Properties, client: Client): Promise<number[] | undefined> {
   const protocol = properties.get('security.protocol')?.toUpperCase();
   const hasCertificate = properties.has('ssl.keystore.location') || properties.has('ssl.keystore.key');
   const signsIn = protocol?.startsWith('SASL_') === true || (protocol === 'SSL' && hasCertificate);
-  return signsIn ? [securityProtocols.findIndex((each) => each === protocol)] : [];
+  if (signsIn) return [securityProtocols.findIndex((each) => each === protocol)];
+  // A source with users has another listener for them.
+  const users = await describeUsers(client).catch(asValue);
+  if (isKafkaError(users) || users.some(({ error }) => error !== undefined)) return undefined;
+  return users.length > 0 ? [securityProtocols.indexOf('SASL_PLAINTEXT')] : [];
 }
 
 function recordsOf({ last, since, records }: CloneOptions, timeOf: (text: string) => number): Selection['records'] {

@@ -1,5 +1,6 @@
 import { Command, InvalidArgumentError } from 'commander';
-import { diskFileSystem, olderPartOf, readFileIfThere, sleep, systemClock, type Project } from '../../base/index.ts';
+import { diskFileSystem, olderPartOf, readFileIfThere, sleep, systemClock } from '../../base/index.ts';
+import type { Project } from '../../project/index.ts';
 import { onProject } from './action.ts';
 
 const FOLLOW_MS = 100;
@@ -10,11 +11,10 @@ interface LogsOptions {
 }
 
 export const logsCommand = (): Command =>
-  new Command('logs')
+  onProject(new Command('logs'), logs)
     .description("print the log of the project's detached broker, also after it has stopped")
     .option('-f, --follow', 'also print new lines, until the broker stops')
-    .option('-n, --tail <lines>', 'begin with this many of the last lines (default all)', parseLines)
-    .action(onProject(logs));
+    .option('-n, --tail <lines>', 'begin with this many of the last lines (default all)', parseLines);
 
 function parseLines(text: string): number {
   if (text === 'all') return Infinity;

@@ -1,25 +1,27 @@
 import { join, resolve } from 'node:path';
 import { Command } from 'commander';
-import { diskFileSystem, sleep, systemClock, type Project, type ProjectRecord } from '../../base/index.ts';
+import { diskFileSystem, sleep, systemClock } from '../../base/index.ts';
+import { folderId, type Project, type ProjectRecord } from '../../project/index.ts';
 import { DEFAULT_DATA_DIR, ownFoldersOf } from '../../launch/index.ts';
 import { NOT_RUNNING, onProject, say } from './action.ts';
-import { wipeFolders } from './wipe.ts';
+import { refuseUsed, wipeFolders } from './wipe.ts';
 
 const CHECK_MS = 20;
 /** Compose gives each service ten seconds. */
 const STOP_MS = 120_000;
 
 export const stopCommand = (): Command =>
-  new Command('stop')
+  onProject(new Command('stop'), stop, ({ wipe }) => wipe === true)
     .description("stop the project's broker, and return when its ports are free")
-    .option('--wipe', 'also delete its data, so that the next start begins with the contents and init scripts')
-    .action(onProject(stop, ({ wipe }) => wipe === true));
+    .option('--wipe', 'also delete its data, so that the next start begins with the contents and init scripts');
 
 async function stop(project: Project | undefined, { wipe = false }: { readonly wipe?: boolean }): Promise<number> {
   const record = await project?.running();
   if (project !== undefined) await untilStopped(project, record);
   const ended = project?.read();
-  const hasFailed = record?.isReady === true && ended?.startedMs === record.startedMs && ended.exitCode !== 0;
+  const isClean = record === undefined || ended?.exitCode === 0 || project?.isStopRequested(record) === false;
+  const hasFailed = record?.isReady === true && ended?.startedMs === record.startedMs && !isClean;
+  if (record !== undefined) project?.removeStopRequest(record);
   if (hasFailed) process.stderr.write('ottla: the broker has ended, but not cleanly; see `ottla logs --tail 20`\n');
   else say(record === undefined ? NOT_RUNNING : `Stopped Ottla for ${record.folder}.`);
   if (wipe) await wipeData(project);
@@ -29,7 +31,7 @@ async function stop(project: Project | undefined, { wipe = false }: { readonly w
 /** @param record undefined if the broker has ended already; some of its processes may still be stopping */
 async function untilStopped(project: Project, record: ProjectRecord | undefined): Promise<void> {
   const { pid, startedMs } = record ?? project.read() ?? {};
-  if (record !== undefined) diskFileSystem.open(project.stopPath(record), { create: true }).close();
+  if (record !== undefined) project.requestStop(record);
   const untilMs = systemClock.elapsed() + STOP_MS;
   while ((await project.hasProcesses()) && project.read()?.startedMs === startedMs) {
     if (systemClock.elapsed() > untilMs)
@@ -38,7 +40,6 @@ async function untilStopped(project: Project, record: ProjectRecord | undefined)
       );
     await sleep(systemClock, CHECK_MS);
   }
-  if (record !== undefined) diskFileSystem.remove(project.stopPath(record));
 }
 
 async function wipeData(project: Project | undefined): Promise<void> {
@@ -46,22 +47,33 @@ async function wipeData(project: Project | undefined): Promise<void> {
   if (project === undefined || record === undefined) {
     // It may be a clone or a backup, on which no broker of this project has run.
     const folder = resolve(DEFAULT_DATA_DIR);
-    if (['meta.properties', 'controller/meta.properties'].some((name) => diskFileSystem.info(join(folder, name))))
+    const nodes = [folder, join(folder, 'controller')].filter((each) =>
+      diskFileSystem.info(join(each, 'meta.properties')),
+    );
+    nodes.forEach(refuseUsed);
+    if (nodes.length > 0)
       throw new Error(
         `nothing was deleted, because no start of this project on ${folder} is known; delete it yourself`,
       );
     return wipeFolders([]);
   }
-  if (record.dataFolders.length === 0) return say('The last start had no data folder, so nothing was deleted.');
+  if (record.dataFolders.length === 0)
+    return say(
+      `The last start ${record.isReady ? 'had no data folder' : 'failed before it had a data folder'}, so nothing was deleted.`,
+    );
   const folders = ownFoldersOf(record);
   const other = record.dataFolders.find((path) => !folders.includes(path));
   if (other !== undefined)
     throw new Error(
       `nothing was deleted, because ${other} is outside the project, and the last start was not detached`,
     );
+  const isReplaced = (path: string): boolean => new Set([record.folderIds?.[path], folderId(path), undefined]).size > 2;
+  const replaced = folders.find(isReplaced);
+  if (replaced !== undefined)
+    throw new Error(`nothing was deleted, because ${replaced} is another folder than the one that the last start used`);
   // A start waits for this lock.
-  const claimed = await project.claim((before) => ({ ...(before ?? record), exitCode: before?.exitCode ?? 1 }));
-  if (claimed === undefined) throw new Error('nothing was deleted, because the broker has been started again');
+  if ((await project.claim((before) => before?.startedMs === record.startedMs)) !== true)
+    throw new Error('nothing was deleted, because the broker has been started again');
   wipeFolders(folders);
   const inputs = record.service?.inputs ?? {};
   if ('--with-services' in inputs)

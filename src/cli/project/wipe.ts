@@ -17,15 +17,21 @@ const refuse = (reason: string): never => {
 
 const refuseFile = (path: string): never => refuse(`${path} is no file of a broker; move it away`);
 
-/** Throws if the folder, or that of a node in it, is in use or has a file of the user. */
-function check(folder: string): void {
-  if (!isCreated(folder)) refuse(`Ottla has not created ${folder}; delete the broker's files in it yourself`);
+export function refuseUsed(folder: string): void {
   try {
-    fs.lock(folder).release();
+    if (fs.info(join(folder, LOCK)) !== undefined) fs.lock(folder).release();
   } catch (error) {
     if (!isFileError(error) || error.code !== 'ELOCKED') throw error;
     refuse(`${folder} is in use by another broker`);
   }
+}
+
+/** Throws if the folder, or that of a node in it, is in use or has a file of the user. */
+function check(folder: string): void {
+  const paths = fs.info(folder)?.isDirectory === true ? fs.list(folder).map((name) => join(folder, name)) : [];
+  // First, because the other refusals advise changing the folder.
+  [folder, ...paths.filter((path) => fs.info(path)?.isDirectory)].forEach(refuseUsed);
+  if (!isCreated(folder)) refuse(`Ottla has not created ${folder}; delete the broker's files in it yourself`);
   const own = new Set([...ownNamesIn(fs, folder), GIT_IGNORE.name, LOCK, MACOS_FINDER_FILE]);
   for (const name of fs.list(folder)) {
     const path = join(folder, name);

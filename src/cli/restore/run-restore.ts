@@ -7,7 +7,7 @@ import {
   systemRandom as random,
   shellWord,
 } from '../../base/index.ts';
-import { flagsForCopy, guardCopy, UnusableConfigError } from '../../broker/index.ts';
+import { flagsForCopy, guardCopy, UNGUARDED, UnusableConfigError } from '../../broker/index.ts';
 import { readRemoteStorage, resolveVariables, type Properties } from '../../config/index.ts';
 import { openStore, withRetries } from '../../adapters/object-store/index.ts';
 import { RemoteSegments } from '../../remote/remote-segments/index.ts';
@@ -114,7 +114,7 @@ async function restore(remote: RemoteSegments, options: RestoreOptions, target: 
   refuseUsedFolder(target.folder);
   const nodes = nodesOf(target, brokers);
   const hasAcls = plan.snapshot?.metadata.some(({ type }) => type === 'AccessControlEntryRecord') === true;
-  const protocols = plan.snapshot?.securityProtocols ?? [];
+  const protocols = plan.snapshot?.securityProtocols;
   // A file or --config may have the listeners and the authorizer.
   const guards = (options.properties ?? options.config) === undefined ? flagsForCopy(protocols, hasAcls) : '';
   const clusterId = await fillFolder(target.folder, async () => {
@@ -125,8 +125,11 @@ async function restore(remote: RemoteSegments, options: RestoreOptions, target: 
   print([
     `Restored cluster ${clusterId} in ${target.folder}. It ${readOnly === true ? 'only reads' : 'now owns'} ${store.name}. Start it with`,
     `  ${startCommandLine(options, target)}${guards}${options.config === undefined ? '' : ', and the same --config'}`,
+    ...(protocols === undefined ? [UNKNOWN_SIGN_IN] : []),
   ]);
 }
+
+const UNKNOWN_SIGN_IN = `It is not known whether the former cluster had sign-in. To start without it, give --config ${UNGUARDED}=true once.`;
 
 /** Marks the empty folder as unfinished during `write`, and empties it again if that fails. */
 async function fillFolder(folder: string, write: () => Promise<string>): Promise<string> {

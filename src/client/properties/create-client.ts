@@ -23,7 +23,7 @@ const DEFAULT_PORT = 9092;
 export async function createClient(
   properties: Properties,
   environment: ClientEnvironment,
-  defaults: Pick<ClientOptions, 'clientId' | 'timeoutMs' | 'failsFast' | 'onDelay'> = {},
+  defaults: Pick<ClientOptions, 'clientId' | 'timeoutMs' | 'failsFast' | 'onDelay' | 'clusterId'> = {},
   warn?: (message: string) => void,
 ): Promise<Client> {
   const reachesControllers = properties.has('bootstrap.controllers') && !properties.has('bootstrap.servers');
@@ -39,6 +39,7 @@ export async function createClient(
     requestTimeoutMs: numberIn(properties, 'request.timeout.ms'),
     failsFast: defaults.failsFast,
     onDelay: defaults.onDelay,
+    clusterId: defaults.clusterId,
   });
 }
 

@@ -1,6 +1,7 @@
 /** The environment in which `ottla run` starts its command. */
 import { resolve } from 'node:path';
-import { diskFileSystem, isLoopback, type ProjectService } from '../../base/index.ts';
+import { diskFileSystem, isLoopback } from '../../base/index.ts';
+import type { ProjectService } from '../../project/index.ts';
 import { formatAddress } from '../../adapters/http/index.ts';
 import { readPropertiesFile, type Properties } from '../../config/index.ts';
 import { DEFAULT_SECURE_FOLDER } from '../plan/secure-folder.ts';

@@ -59,6 +59,7 @@ const CAN_SHARE: Readonly<Record<keyof LaunchOptions, boolean>> = {
   startedBy: true,
   control: true,
   isTest: true,
+  isKept: false,
   turbulence: true,
   faults: true,
   brokers: true,

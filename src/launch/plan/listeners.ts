@@ -33,7 +33,7 @@ const WILDCARDS = ['0.0.0.0', '::', '*'];
 export function clientListeners(options: StartOptions, given: Properties, count: number): ClientListeners {
   // The addresses of controllers do not count, because the cluster has its own.
   const named = new Map([...given].filter(([name]) => name === 'advertised.listeners'));
-  const text = given.get('listeners') ?? defaultListeners(named, options, process.env);
+  const text = given.get('listeners') ?? defaultListeners(named, options);
   const ofSingleNode = new Map([
     // The cluster has its own ports for the controller, so equal ports are no error.
     ['listeners', text.replace(/(CONTROLLER:\/\/[^,]*:)\d+/i, '$10')],

@@ -129,6 +129,8 @@ export interface StartOptions extends ConsoleFlags, FindingFlags {
   readonly startedBy?: 'python' | 'java' | 'go';
   /** Whether the nodes run in the test kit: in one process, and with the defaults for tests. */
   readonly isTest?: boolean;
+  /** Whether the nodes of a compose file keep a developer's records, although they run in the test kit. */
+  readonly isKept?: boolean;
   /** Gives the words for a flag in a front end that has no flags. */
   readonly spelling?: (flag: string) => string;
   /** Address of the control API for tests. */

@@ -2,6 +2,7 @@ import { hostname } from 'node:os';
 import { addressText, diskFileSystem, isFileError } from '../../base/index.ts';
 import {
   controllerStoreConfigs,
+  listenerProtocol,
   mergeProperties,
   moveListener,
   ottlaEnvironment,
@@ -67,7 +68,7 @@ export function readStartSettings(
   const { given, clusterId, notes } = gatherConfigs(options, environment, defaults);
   given.set(metricsConfigs.listener, metricsListener(given, options));
   const isRegistryOptional = chooseRegistryListener(given, options);
-  chooseListeners(given, options, given.get('listeners') ?? defaultListeners(given, options, environment));
+  chooseListeners(given, options, given.get('listeners') ?? defaultListeners(given, options));
   if (options.memory === true) given.set('log.dirs', MEMORY_FOLDER);
   else if (options.dataDir !== undefined || !(given.has('log.dirs') || given.has('log.dir')))
     given.set('log.dirs', logDirsOf(options.dataDir ?? DEFAULT_DATA_DIR));
@@ -110,9 +111,22 @@ export function readStartSettings(
     ...nodeSettings,
     schemaRegistry: nodeSettings.schemaRegistry && { ...nodeSettings.schemaRegistry, isOptional: isRegistryOptional },
     clusterId,
-    notes: [...notes, ...zooKeeperNotes(given, environment), ...nodeSettings.notes],
+    notes: [...notes, ...zooKeeperNotes(given, environment), ...clientAuthNotes(nodeSettings), ...nodeSettings.notes],
   };
 }
+
+const CLIENT_AUTH = 'ssl.client.auth';
+const SECURE_CLIENT_AUTH = `listener.name.sasl_ssl.${CLIENT_AUTH}`;
+
+/** Apache Kafka warns too (ChannelBuilders). */
+const clientAuthNotes = ({ config, listeners }: SettingsOfAnyNode): string[] =>
+  listeners
+    .filter(({ name }) => config.get(CLIENT_AUTH) !== 'none' && listenerProtocol(config, name) === 'SASL_SSL')
+    .filter(({ name }) => config.ownOfListener(name, CLIENT_AUTH) === undefined)
+    .map(
+      ({ name }) =>
+        `${CLIENT_AUTH} does not apply to ${name}, which has SASL: set listener.name.${name.toLowerCase()}.${CLIENT_AUTH}`,
+    );
 
 /** Without ZooKeeper, brokers that share only its address know nothing of each other. */
 function zooKeeperNotes(given: Properties, environment: Readonly<Record<string, string | undefined>>): string[] {
@@ -140,6 +154,9 @@ export function gatherConfigs(
   const ofSecrets = secrets === undefined ? [] : [readConfigFile(secrets, '--secrets').properties];
   const merged = mergeProperties(defaults, file.properties, variables.properties, ofOttla, ...ofSecrets, flags);
   const given = withCurrentNames(merged);
+  // The user has not written the listener of `--secure`, and cannot know that it needs a prefix.
+  const clientAuth = defaults.get('listeners')?.startsWith('SASL_SSL:') ? given.get(CLIENT_AUTH) : undefined;
+  if (clientAuth !== undefined && !given.has(SECURE_CLIENT_AUTH)) given.set(SECURE_CLIENT_AUTH, clientAuth);
   setChoices(given, options);
   return { given, clusterId: variables.clusterId, notes: [...file.notes, ...variables.notes] };
 }

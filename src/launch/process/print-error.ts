@@ -63,4 +63,5 @@ export const isUserError = (error: unknown): error is Error =>
     'ClusterStartError',
     'FileError',
     'ContentsError',
+    'ProjectError',
   );

@@ -1,6 +1,7 @@
 /** What a start depends on, so that a later call can say what differs. */
 import { join, resolve } from 'node:path';
-import { diskFileSystem, isFileError, nodeCrypto, realPath } from '../../base/index.ts';
+import { diskFileSystem, isFileError, nodeCrypto } from '../../base/index.ts';
+import { realPath } from '../../project/index.ts';
 import { isSecretConfig } from '../../config/index.ts';
 import type { Contents } from '../../tools/target/index.ts';
 import type { Composition } from '../compose/read-compose.ts';
@@ -55,6 +56,11 @@ export function flagInputs({ givenFlags = new Map() }: LaunchOptions): Inputs {
   });
   return Object.fromEntries(entries);
 }
+
+const FOR_DATA = /^--(compose|properties|data-dir|memory|from|config (metadata\.)?log\.dirs?)$/;
+
+export const dataFlagsOf = (options: LaunchOptions): Inputs =>
+  Object.fromEntries(Object.entries(flagInputs(options)).filter(([flag]) => FOR_DATA.test(flag)));
 
 /** @param ofContents from `filesOfContents` */
 export function inputsOf(options: LaunchOptions, ofContents: readonly string[], composition?: Composition): Inputs {

@@ -1,7 +1,6 @@
 /** Makes a start the broker of its project, which `ottla status`, `logs`, `stop` and the client commands find. */
-import { dirname, resolve } from 'node:path';
+import { dirname, isAbsolute, join } from 'node:path';
 import {
-  DETACHED_VARIABLE,
   diskFileSystem,
   every,
   holdProcess,
@@ -9,14 +8,25 @@ import {
   isInside,
   keepBounded,
   olderPartOf,
-  Project,
-  realPath,
   sleep,
   systemClock,
-  type ProjectRecord,
-  type ProjectService,
   type ReadySignal,
 } from '../../base/index.ts';
+import { formatUrl } from '../../adapters/http/index.ts';
+import {
+  DETACHED_VARIABLE,
+  folderId,
+  healthOf,
+  movedTo,
+  problemsIn,
+  Project,
+  projectAt,
+  realPath,
+  settled,
+  WATCH_MS,
+  type ProjectRecord,
+  type ProjectService,
+} from '../../project/index.ts';
 import { listenerProtocol } from '../../config/index.ts';
 import { refuse } from '../container/variables.ts';
 import { clientVariables, listenersOf, runAddresses } from '../ending/client-variables.ts';
@@ -25,10 +35,9 @@ import type { LaunchOptions } from '../plan/start-options.ts';
 import { printError } from '../process/print-error.ts';
 import type { Stopping } from '../process/stopping.ts';
 import type { Running, TestKit } from '../running.ts';
-import type { StartPlan } from '../start-plan.ts';
-import { differences, filesOfContents, inputsOf, type Inputs } from './inputs.ts';
+import { nodeFoldersOf, type StartPlan } from '../start-plan.ts';
+import { dataFlagsOf, differences, filesOfContents, inputsOf, type Inputs } from './inputs.ts';
 
-const STOP_CHECK_MS = 200;
 const WAIT_MS = 20;
 const NOTE_AFTER_MS = 3_000;
 
@@ -45,7 +54,7 @@ export interface Started {
 
 const detachedProject = (): Project | undefined => {
   const path = process.env[DETACHED_VARIABLE];
-  return path ? new Project(dirname(path)) : undefined;
+  return path ? new Project(dirname(path), realPath('.')) : undefined;
 };
 
 /** For a broker of a detached cluster. */
@@ -54,30 +63,38 @@ export const joinProject = async (nodeId: number): Promise<void> => detachedProj
 /** Holds the lock of the project until the process ends. */
 class Registration {
   readonly #project: Project;
+  /** Those of the start before. */
+  readonly #earlierFolders: readonly string[];
   #record: ProjectRecord;
+  #isClaiming = false;
 
-  constructor(project: Project, record: ProjectRecord, stopping: Stopping) {
+  constructor(project: Project, record: ProjectRecord, earlierFolders: readonly string[], stopping: Stopping) {
     this.#project = project;
     this.#record = record;
-    const stopPath = project.stopPath(record);
-    const stopLooking = every(systemClock, STOP_CHECK_MS, () => {
-      if (!isAccessible(stopPath)) return;
-      stopLooking();
-      stopping.request('Stopping: ottla stop was called');
+    this.#earlierFolders = earlierFolders;
+    this.#change({});
+    every(systemClock, WATCH_MS, () => {
+      if (project.isStopRequested(record)) stopping.request('Stopping: ottla stop was called');
+      else void this.#keepFindable().catch(unlessFileError);
     });
-    process.once('exit', (exitCode) => unlessUnwritable(() => this.#change({ exitCode })));
+    process.once('exit', (exitCode) => {
+      if (exitCode === 0) unlessUnwritable(() => project.removeStopRequest(record));
+      if (this.#isRecorded()) unlessUnwritable(() => this.#change({ exitCode }));
+    });
   }
 
-  /** If the start fails from now on, `ottla stop --wipe` can delete what it has created. */
+  /** If the start fails from now on, `ottla stop --wipe` can delete the folders that it uses, unless they are new to the project and exist. */
   planned(plan: StartPlan): void {
-    const created = dataFoldersOf(plan).filter((path) => !isAccessible(path));
-    if (created.length > 0) this.#change({ dataFolders: [...new Set([...this.#record.dataFolders, ...created])] });
+    const isOwn = (path: string): boolean => !isAccessible(path) || this.#earlierFolders.includes(path);
+    this.#change({ dataFolders: dataFoldersOf(plan).filter(isOwn), folderIds: {} });
   }
 
   ready(options: LaunchOptions, started: Started): void {
-    const dataFolders = dataFoldersOf(started.plan).map(realPath);
-    this.#change({ isReady: true, service: serviceOf(options, started), dataFolders });
-    if (!this.#record.isDetached) return;
+    const dataFolders = dataFoldersOf(started.plan);
+    const record = (): void =>
+      this.#change({ isReady: true, service: serviceOf(options, started), dataFolders, folderIds: {} });
+    if (!this.#record.isDetached) return unlessUnwritable(record);
+    record();
     process.once('disconnect', () => process.stderr.write(started.readyMessage));
     signalReady(started.readyMessage);
   }
@@ -86,8 +103,28 @@ class Registration {
     return this.#record.isReady;
   }
 
+  /** Follows a rename of the project, and writes the record again if the state folder was deleted. */
+  async #keepFindable(): Promise<void> {
+    if (this.#isClaiming) return;
+    const folder = realPath('.');
+    const isMoved = folder !== this.#record.folder && isAbsolute(folder);
+    if (isMoved) this.#record = movedTo(this.#record, folder);
+    if (this.#isRecorded()) return isMoved ? this.#change({}) : undefined;
+    this.#isClaiming = true;
+    this.#project.release();
+    await this.#project.claim(() => this.#change({})).finally(() => (this.#isClaiming = false));
+  }
+
+  #isRecorded(): boolean {
+    return this.#project.read()?.pid === process.pid;
+  }
+
   #change(changes: Partial<ProjectRecord>): void {
-    this.#project.write((this.#record = { ...this.#record, ...changes }));
+    const record = { ...this.#record, ...changes };
+    const ofData = record.dataFolders.map((path) => [path, record.folderIds?.[path] ?? folderId(path)] as const);
+    // OverlayFS gives a folder another id at its first change.
+    const folderIds = { ...Object.fromEntries(ofData), [record.folder]: folderId('.') };
+    this.#project.write((this.#record = { ...record, folderIds }));
   }
 }
 
@@ -95,11 +132,15 @@ class Registration {
 const signalReady = (text: string, then = (): void => {}): void =>
   void process.send?.({ text } satisfies ReadySignal, then);
 
+function unlessFileError(error: unknown): undefined {
+  if (!isFileError(error)) throw error;
+}
+
 function unlessUnwritable(step: () => void): void {
   try {
     step();
   } catch (error) {
-    if (!isFileError(error)) throw error;
+    unlessFileError(error);
   }
 }
 
@@ -107,25 +148,30 @@ function unlessUnwritable(step: () => void): void {
 export const ownFoldersOf = (record: ProjectRecord | undefined): string[] =>
   record?.dataFolders.filter((path) => record.isDetached || isInside(path, record.folder)) ?? [];
 
-async function claim(project: Project, isDetached: boolean, stopping: Stopping): Promise<Registration | undefined> {
-  const own = { folder: realPath('.'), pid: process.pid, isDetached, isReady: false, exitCode: undefined };
-  const startedMs = Math.round(systemClock.now() - systemClock.elapsed());
-  const record = await project.claim((before) => ({ ...before, ...own, startedMs, dataFolders: ownFoldersOf(before) }));
-  return record && new Registration(project, record, stopping);
+function claim(project: Project, options: LaunchOptions, stopping: Stopping): Promise<Registration | undefined> {
+  const own = { folder: realPath('.'), pid: process.pid, isDetached: options.detach === true, isReady: false };
+  const [startedMs, dataFlags] = [Math.round(systemClock.now() - systemClock.elapsed()), dataFlagsOf(options)];
+  return project.claim((before) => {
+    const earlier = ownFoldersOf(before);
+    // Until the plan names the folders.
+    const dataFolders = differences(before?.dataFlags ?? {}, dataFlags).length === 0 ? earlier : [];
+    const record = { ...before, ...own, startedMs, dataFlags, dataFolders, exitCode: undefined };
+    return new Registration(project, record, earlier, stopping);
+  });
 }
 
-/** For a start in the foreground, after its ready message. It goes on without a record if the project has a broker, or the user no home. */
-export async function registerForeground(options: LaunchOptions, started: Started, stopping: Stopping): Promise<void> {
+/** For a start in the foreground. It goes on without a record if the project has a broker, or the user no home. */
+export async function registerForeground(
+  options: LaunchOptions,
+  stopping: Stopping,
+): Promise<Registration | undefined> {
   const { control, image, startedBy, stopWithStdin } = options;
   // The brokers of tests run side by side in one folder.
   const isTestBroker = (control ?? startedBy ?? stopWithStdin) !== undefined || options.port === 0;
-  if (isTestBroker || image !== undefined || !('brokers' in started.running)) return;
-  try {
-    const project = Project.at('.', process.env);
-    (project && (await claim(project, false, stopping)))?.ready(options, started);
-  } catch (error) {
-    if (!isFileError(error)) throw error;
-  }
+  if (isTestBroker || image !== undefined) return undefined;
+  return projectAt('.', process.env)
+    .then((project) => project && claim(project, options, stopping))
+    .catch(unlessFileError);
 }
 
 /** For a detached start, before all else. Ends the process if the project has a broker already. */
@@ -134,7 +180,7 @@ export async function registerDetached(
   stopping: Stopping,
   testKit: TestKit,
 ): Promise<Registration> {
-  const project = detachedProject() ?? refuse('--detach', 'must be written in full, or as -d by itself');
+  const project = detachedProject() ?? refuse('--detach', 'must come first among joined short flags');
   const { properties = [], contents = [], compose = [], faults = [] } = options;
   const stream = [properties, contents, compose, faults].flat().find((path) => /^\/dev\/(stdin$|fd\/)/.test(path));
   if (stream !== undefined) refuse('--detach', `cannot read ${stream}: name a file`);
@@ -148,9 +194,9 @@ export async function registerDetached(
   const note = systemClock.after(NOTE_AFTER_MS, () =>
     printError(new Error(`waiting for an earlier start or stop of this project, process ${project.read()?.pid}`)),
   );
-  while ((registration = await claim(project, true, stopping)) === undefined) {
-    const other = await project.running();
-    if (other?.isReady === true && other.exitCode === undefined && !isAccessible(project.stopPath(other))) {
+  while ((registration = await claim(project, options, stopping)) === undefined) {
+    const other = await settled(project);
+    if (other !== undefined) {
       note.cancel();
       await answerSecondCall(other, await askedInputs(options, testKit));
     }
@@ -182,29 +228,27 @@ export async function askedInputs(options: LaunchOptions, testKit: TestKit): Pro
   return inputsOf(options, files, await readCompose(options.compose, options, process.env));
 }
 
-function answerSecondCall({ service, pid }: ProjectRecord, asked: Inputs): Promise<never> {
-  const lines = differences(service?.inputs ?? {}, asked);
-  if (lines.length > 0) {
+async function answerSecondCall({ service, pid, dataFolders }: ProjectRecord, asked: Inputs): Promise<never> {
+  const refuseWith = (state: string, lines: readonly string[]): void => {
+    if (lines.length === 0) return;
     const advice =
       'To restart it, run `ottla stop`, and then this command again. `ottla stop --wipe` also deletes the data.';
-    printError(new Error(['the broker of this project runs already, but differs:', ...lines, advice].join('\n')));
+    printError(new Error([`the broker of this project runs already, but ${state}:`, ...lines, advice].join('\n')));
     process.exit(1);
-  }
+  };
+  refuseWith('differs', differences(service?.inputs ?? {}, asked));
+  const problems = service === undefined ? [] : problemsIn(await holdProcess(healthOf(service, dataFolders)));
+  refuseWith(
+    'does not work',
+    problems.map((line) => `  ${line}`),
+  );
   const text = `Ottla runs already, in process ${pid}\n${service?.readyMessage.replace(/ \(\d+ ms\)$/m, '')}`;
   return new Promise(() => signalReady(text, () => process.exit(0)));
 }
 
 /** Those of a compose file are the folders of its nodes, because the folder around them may be the user's. */
-function dataFoldersOf(plan: StartPlan): string[] {
-  if (plan.isInMemory) return [];
-  const nodes = [plan, ...(plan.compose?.others ?? [])].flatMap((each) =>
-    [...each.brokers, each.controller ?? []].flat(),
-  );
-  const ofNodes = nodes.flatMap(({ config }) =>
-    [...config.get('log.dirs'), config.get('metadata.log.dir') || []].flat(),
-  );
-  return [...new Set(plan.cluster === undefined ? ofNodes.map((path) => resolve(path)) : plan.folders)];
-}
+const dataFoldersOf = (plan: StartPlan): string[] =>
+  plan.isInMemory ? [] : (plan.cluster === undefined ? nodeFoldersOf(plan) : plan.folders).map(realPath);
 
 function serviceOf(options: LaunchOptions, started: Started): ProjectService {
   const { plan, running, readyMessage, consoleUrl, proxyUrl, files } = started;
@@ -222,9 +266,15 @@ function serviceOf(options: LaunchOptions, started: Started): ProjectService {
       return all.find(({ hasTls }) => !hasTls) ?? all.slice(0, 1);
     }),
   );
+  const { listener } = plan.settings.metrics;
   return {
     readyMessage,
     inputs,
+    clusterId: running.clusterId,
+    nodeFiles: nodeFoldersOf(plan).map((folder) => join(realPath(folder), 'meta.properties')),
+    metricsUrls: running.brokers.flatMap(({ metricsPort: port }) =>
+      listener === undefined || port === undefined ? [] : formatUrl({ ...listener, port }),
+    ),
     ...runAddresses(plan, running),
     ...listenersOf(running),
     proxyUrl,

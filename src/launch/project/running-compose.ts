@@ -1,11 +1,18 @@
 /** `ottla run --compose` beside `ottla start --compose`: the tests have the addresses of the file, so they get that cluster. */
-import type { ProjectService } from '../../base/index.ts';
+import { holdProcess } from '../../base/index.ts';
+import {
+  healthOf,
+  problemsIn,
+  ProjectError,
+  runningProjects,
+  settled,
+  type ProjectService,
+} from '../../project/index.ts';
 import { UnusableConfigError } from '../../broker/index.ts';
 import type { LaunchOptions } from '../plan/start-options.ts';
 import { printError } from '../process/print-error.ts';
 import type { TestKit } from '../running.ts';
 import { differences, flagInputs } from './inputs.ts';
-import { runningProjects } from './occupant.ts';
 import { askedInputs } from './registration.ts';
 
 /** These do not concern the brokers. */
@@ -17,7 +24,12 @@ const say = (...lines: string[]): void => printError(new Error(lines.join('\n'))
 export async function runningCompose(options: LaunchOptions, testKit: TestKit): Promise<ProjectService | undefined> {
   if (options.compose === undefined) return undefined;
   const flags = flagInputs(options);
-  const [record] = await runningProjects(({ service }) => service?.inputs['--compose'] === flags['--compose']);
+  const [found] = await runningProjects(
+    process.env,
+    ({ dataFlags }) => dataFlags?.['--compose'] === flags['--compose'],
+  );
+  if (found?.record.isReady === false) say(`Waiting for the start in ${found.record.folder}.`);
+  const record = found && (await settled(found.project));
   if (record?.service === undefined) return undefined;
   const { service, folder } = record;
   const cluster = `the cluster that \`ottla start\` runs in ${folder}`;
@@ -42,6 +54,9 @@ export async function runningCompose(options: LaunchOptions, testKit: TestKit): 
         message: `${name} cannot apply to ${cluster} with this compose file: leave it out, or run \`ottla stop\` there first`,
       })),
     );
+  const problems = problemsIn(await holdProcess(healthOf(service, record.dataFolders)));
+  if (problems.length > 0)
+    throw new ProjectError(`${cluster} does not work: ${problems.join(', ')}. Run \`ottla stop\` there first`);
   say(
     `Using ${cluster}, on ${service.bootstrapServers}. It keeps running afterwards.`,
     'Its data is not fresh, and this run reports no findings. For a new cluster, run `ottla stop` there first.',

@@ -1,10 +1,11 @@
 /** Runs the clusters of a compose file in the test kit, so that they need none of the file's links between containers. */
-import { isError } from '../../base/index.ts';
+import { isError, systemClock } from '../../base/index.ts';
+import { watchFolder } from '../../broker/index.ts';
 import type { InitTarget } from '../compose/init-containers.ts';
 import type { ComposeCluster } from '../compose/read-compose.ts';
 import { refuse } from '../container/variables.ts';
 import type { ContentsTarget, Host, RunningBrokers } from '../running.ts';
-import type { ComposeStart, StartPlan } from '../start-plan.ts';
+import { nodeFoldersOf, type ComposeStart, type StartPlan } from '../start-plan.ts';
 import { startNodes } from './controlled.ts';
 
 export async function runComposed(plan: StartPlan, compose: ComposeStart, host: Host): Promise<RunningBrokers> {
@@ -18,8 +19,13 @@ export async function runComposed(plan: StartPlan, compose: ComposeStart, host: 
   // Brokers would read the JAAS file that it names.
   delete process.env['KAFKA_OPTS'];
   const starting = startClusters(plan, compose, host);
-  host.stopping.started({ close: async () => (await starting).close() });
-  return starting;
+  const { promise: failed, resolve: fail } = Promise.withResolvers<Error>();
+  host.stopping.started({ failed, close: async () => (await starting).close() });
+  const running = await starting;
+  // In the test kit, a node whose disk has failed stays for the test.
+  if (plan.options.isKept === true)
+    for (const folder of nodeFoldersOf(plan)) watchFolder(plan.fs, systemClock, folder, fail);
+  return running;
 }
 
 /** The first cluster starts last, so that the init commands reach all of them, and a reset of the first returns to their result. */

@@ -32,6 +32,7 @@ export function startNodes(
       startedBy: options.startedBy ?? 'command',
       turbulenceSeed: options.turbulence,
       faultsFile: options.faults,
+      isKept: options.isKept === true,
       proxy: proxyEndpointOf(options),
     },
     options.control ?? LOCAL_CONTROL,

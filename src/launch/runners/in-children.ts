@@ -75,6 +75,7 @@ export async function runInChildren(
   const served = { brokers: ready.filter((each) => each !== undefined), registryPort: registry?.port };
   return {
     ...served,
+    clusterId: controller.clusterId,
     request: (api, body) =>
       reached()[0]?.request(api, body, { clientId: 'ottla', principal: THIS_BROKER }) ??
       Promise.reject(new ClusterStartError('all brokers have ended')),

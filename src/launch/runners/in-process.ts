@@ -34,6 +34,7 @@ export async function runInProcess(plan: StartPlan, { environment, logger, stopp
   const served = { brokers: [broker], registryPort: broker.schemaRegistryPort };
   return {
     ...served,
+    clusterId: broker.clusterId,
     single: broker,
     request: broker.request,
     consoleTarget: () => ownTarget({ ...served, settings, local: () => [broker] }),

@@ -27,7 +27,13 @@ export interface ControlAppOptions {
   readonly onTest?: (name: string) => void;
   /** The ids of snapshots are above this number. */
   readonly snapshotIdBase?: number;
+  /** Whether the records of the main broker are a developer's. Those of a fork are copies. */
+  readonly isKept?: boolean;
 }
+
+const KEPT =
+  'could delete the records that `ottla start --compose` keeps. For a cluster of their own, run `ottla stop`, and then ' +
+  'the tests with `ottla run --compose`';
 
 export function controlApp(broker: Subject, options: ControlAppOptions = {}): Hono {
   const { token, logger = silentLogger, pendingWarnings = new Set<string>(), brokers = new Brokers(broker) } = options;
@@ -56,6 +62,8 @@ export function controlApp(broker: Subject, options: ControlAppOptions = {}): Ho
     const read = await readRequest(context.req.raw, name, operation);
     if (!('parameters' in read)) return read;
     const { broker: id = MAIN_BROKER, ...parameters } = read.parameters as { readonly broker?: string | number };
+    if (options.isKept === true && operation.canDeleteRecords === true && String(id) === MAIN_BROKER)
+      return failure('failed', `${name} is refused, because it ${KEPT}`);
     for (const warning of read.warnings) logger.warn(`the control API: ${warning}`);
     const warned = (): object => {
       const warnings = [...new Set([...read.warnings, ...pendingWarnings])];

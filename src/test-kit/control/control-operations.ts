@@ -64,9 +64,14 @@ const topicToCreate = named(
 const state: Operations = {
   clear: operation({
     does: 'Removes records, faults and recorded requests; clients stay connected',
+    canDeleteRecords: true,
     run: (broker) => broker.clear(),
   }),
-  reset: operation({ does: 'Returns to the state after the start', run: (broker) => broker.reset() }),
+  reset: operation({
+    does: 'Returns to the state after the start',
+    canDeleteRecords: true,
+    run: (broker) => broker.reset(),
+  }),
   snapshot: operation({
     does: 'Saves the current state as a snapshot',
     gives: { snapshot: text },
@@ -74,6 +79,7 @@ const state: Operations = {
   }),
   restore: operation({
     does: 'Returns to a snapshot',
+    canDeleteRecords: true,
     needs: { snapshot: text },
     run: (broker, { snapshot }, { snapshots }) => broker.restore(snapshots.find(snapshot)),
   }),
@@ -108,6 +114,7 @@ const state: Operations = {
   }),
   'clock/advance': operation({
     does: 'Moves the time of the broker forward',
+    canDeleteRecords: true,
     needs: { duration },
     takes: {
       expire: about('Lets connected members of all groups, or of these, time out', v.union([boolean, listOf(text)])),

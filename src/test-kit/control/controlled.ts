@@ -38,7 +38,7 @@ export async function startControlled(
   const pendingWarnings = keepWarnings(settings.logger, settings.notes ?? []);
   const initialFaults = settings.faultsFile === undefined ? undefined : readFaults(settings.faultsFile);
   const kit = await Kit.start({ ...settings, initialFaults }, contents);
-  const running = await withControl(kit, endpoint, pendingWarnings);
+  const running = await withControl(kit, endpoint, pendingWarnings, settings.isKept);
   kits.set(running, kit);
   return running;
 }
@@ -72,6 +72,7 @@ async function withControl(
   kit: Kit,
   { token, ...listener }: ControlEndpoint,
   pendingWarnings: ReturnType<typeof keepWarnings>,
+  isKept = false,
 ): Promise<RunningBrokers> {
   const { nodes } = kit;
   const { settings } = nodes;
@@ -79,7 +80,7 @@ async function withControl(
   const brokers = new Brokers(controlled);
   const snapshotIdBase = SNAPSHOT_IDS + systemRandom.below(SNAPSHOT_IDS);
   const onTest = (name: string): void => void (kit.traffic.namedTest = name);
-  const options = { token, logger: settings.logger, pendingWarnings, brokers, snapshotIdBase, onTest };
+  const options = { token, logger: settings.logger, pendingWarnings, brokers, snapshotIdBase, onTest, isKept };
   const { hasTls, hasUsers, allowsPlainPasswords = false } = likeBroker(nodes.first.settings.config);
   const offersTls = token !== undefined && hasTls;
   const tls = offersTls ? nodes.current.forConsole.security({ ...listener, hasTls: true, hasUsers: false }) : undefined;
@@ -100,6 +101,7 @@ async function withControl(
     return {
       controlPort: await http.open(),
       brokers: nodes.brokerNodes.map(({ identity }) => identity),
+      clusterId: nodes.current.clusterId,
       single: nodes.isCluster ? undefined : nodes.current,
       request: nodes.current.request,
       registryPort: nodes.schemaRegistryPort,

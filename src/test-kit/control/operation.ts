@@ -24,6 +24,8 @@ export type Parameters = Readonly<Record<string, unknown>>;
 
 interface Definition<Needed, Optional, Result> {
   readonly does: string;
+  /** Also by retention. */
+  readonly canDeleteRecords?: true;
   /** The required parameters. */
   readonly needs?: Needed & Properties;
   readonly takes?: Optional & Properties;
@@ -40,7 +42,10 @@ interface Definition<Needed, Optional, Result> {
 
 type Returned<Result> = unknown extends Result ? void | Promise<void> : ObjectOf<Result> | Promise<ObjectOf<Result>>;
 
-export interface Operation extends Pick<Definition<unknown, unknown, unknown>, 'does' | 'mayGive'> {
+export interface Operation extends Pick<
+  Definition<unknown, unknown, unknown>,
+  'does' | 'mayGive' | 'canDeleteRecords'
+> {
   readonly request: Schema;
   /** The properties of `request`. */
   readonly properties: Properties;

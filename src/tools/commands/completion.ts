@@ -105,7 +105,7 @@ async function candidates(
   const argument = command.registeredArguments.find(({ variadic }, index) => variadic || index === argumentCount);
   const names = NAMES[(option === undefined ? argument?.name() : /<(\w+)/.exec(option.flags)?.[1]) ?? ''];
   if (names === undefined) return (option ?? argument)?.argChoices ?? [];
-  const session = new Session(terminal, { ...values, property: [], timeout: TIMEOUT_MS });
+  const session = new Session(terminal, { ...values, property: [], timeout: TIMEOUT_MS, onlyReads: true });
   return names(session)
     .catch(() => [])
     .finally(() => session.close());

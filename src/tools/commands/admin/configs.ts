@@ -8,7 +8,7 @@ import {
   type ConfigResource,
 } from '../../../client/index.ts';
 import { configSource } from '../../../config/index.ts';
-import { defaultCommand, PREVIEW, type Define } from '../session/action.ts';
+import { defaultCommand, EXIT_PREVIEWED, PREVIEW, type Define } from '../session/action.ts';
 import { assignment, repeated, UsageError, wholeNumber, type Assignment } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
 
@@ -25,8 +25,6 @@ interface ChangeOptions extends ResourceOptions {
   readonly execute?: boolean;
 }
 
-/** As for `ottla apply`. It is not 0, because a script would take the change for made. */
-const EXIT_PREVIEWED = 3;
 const EXECUTE = [
   '--execute',
   'needed if the change deletes records; otherwise it is only shown, with the exit code 3',

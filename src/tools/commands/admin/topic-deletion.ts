@@ -15,7 +15,7 @@ import {
 import { statesOf } from '../../readable-records/index.ts';
 import { compileJavaPattern, type JavaPattern } from '../../../adapters/regex/index.ts';
 import { counted } from '../output/text.ts';
-import { PREVIEW } from '../session/action.ts';
+import { EXIT_PREVIEWED, PREVIEW } from '../session/action.ts';
 import type { Session } from '../session/session.ts';
 
 export function topicPattern(text: string): JavaPattern {
@@ -49,7 +49,7 @@ export async function deleteMatching(session: Session, pattern: JavaPattern, exe
       session,
       topics.map(({ name }) => name),
       topics,
-      false,
+      { ifExists: false, execute: true },
     );
   const totalOf = await recordsOf(client, topics);
   const rows = topics.map(({ name, partitions }) => ({ name, partitions: partitions.length, deleted: totalOf(name) }));
@@ -74,15 +74,34 @@ async function recordsOf(
   return (name) => (stored.has(name) ? storedTotal(stored.get(name) ?? []) : undefined);
 }
 
+/** Shows the rows instead of the change, unless each is known to delete no record. Returns whether it did. */
+export async function previewsLoss(
+  session: Session,
+  rows: readonly { readonly deleted: RecordCount | undefined }[],
+): Promise<boolean> {
+  if (rows.every(({ deleted }) => deleted !== undefined && deleted.records + deleted.aborted === 0)) return false;
+  session.terminal.exitCode = EXIT_PREVIEWED;
+  await session.output.result(
+    rows,
+    rows.map(({ deleted, ...row }) => ({ ...row, 'would delete': storedText(deleted) })),
+    `Nothing was changed. ${PREVIEW}`,
+  );
+  return true;
+}
+
 /** Deletes the topics as they were seen, and says how many records they had. */
 export async function deleteCounted(
   session: Session,
   names: readonly string[],
   seen: readonly TopicDescription[],
-  ifExists: boolean,
+  { ifExists, execute }: { readonly ifExists: boolean; readonly execute: boolean },
 ): Promise<void> {
   const client = await session.client();
   const totalOf = await recordsOf(client, seen);
+  const isMissing = (name: string): boolean =>
+    seen.some((each) => each.name === name && isMissingTopic(each.error?.code));
+  const rows = names.filter((name) => !isMissing(name)).map((name) => ({ name, deleted: totalOf(name) }));
+  if (!execute && (await previewsLoss(session, rows))) return;
   const results = names.length === 0 ? [] : await deleteTopics(client, names, seen);
   await session.output.changes(
     results

@@ -30,8 +30,10 @@ import { defaultCommand, type Define } from '../session/action.ts';
 import { assignment, listOf, repeated, UsageError, wholeNumber, type Assignment } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
 import { emptyListNote } from './empty-list.ts';
-import { deleteCounted, deleteMatching, topicPattern } from './topic-deletion.ts';
+import { deleteCounted, deleteMatching, previewsLoss, topicPattern } from './topic-deletion.ts';
 import { addSendBack } from './send-back.ts';
+
+const NEEDED = 'needed if records would be deleted; otherwise they are only counted, with the exit code 3';
 
 export function topicsCommand(define: Define): Command {
   const topics = new Command('topics').description('list, describe, create, empty, move and delete topics');
@@ -55,12 +57,13 @@ export function topicsCommand(define: Define): Command {
   define(topics.command('empty <topic>'), empty)
     .description('delete the records, and keep the topic and its offsets')
     .option('-p, --partition <numbers>', 'only these partitions', listOf(wholeNumber(0)))
-    .option('--before <offset>', 'only the records before this offset', wholeNumber(0, Number.MAX_SAFE_INTEGER));
+    .option('--before <offset>', 'only the records before this offset', wholeNumber(0, Number.MAX_SAFE_INTEGER))
+    .option('--execute', NEEDED);
   define(topics.command('delete [topic...]'), remove)
     .description('delete topics with their records')
     .option('--if-exists', 'skip missing topics')
     .option('--match <regex>', 'instead of names: preview all topics whose whole name matches', topicPattern)
-    .option('--execute', 'with --match: delete them');
+    .option('--execute', `${NEEDED}; always needed with --match`);
   addSendBack(topics, define);
   addReplicaCommands(topics, define);
   return topics;
@@ -191,13 +194,16 @@ async function grow(session: Session, name: string, { partitions }: { readonly p
 async function empty(
   session: Session,
   topic: string,
-  options: { readonly partition?: readonly number[]; readonly before?: number },
+  options: { readonly partition?: readonly number[]; readonly before?: number; readonly execute?: boolean },
 ): Promise<void> {
   const { partition: partitions, before } = options;
   const client = await session.client();
   const [seen] = allSucceeded(await describeTopics(client, [topic])) as [TopicDescription];
   const chosen = seen.partitions.filter(({ partition }) => partitions?.includes(partition) !== false);
-  const storedOf = byPartition(await storedRecords(client, chosen, before));
+  const counts = await storedRecords(client, chosen, before);
+  const storedOf = byPartition(counts);
+  const rows = counts.map((each) => ({ topic, partition: each.partition, deleted: storedTotal([each]) }));
+  if (options.execute !== true && (await previewsLoss(session, rows))) return;
   const results = await emptyTopic(client, topic, {
     partitions: partitions ?? chosen.map(({ partition }) => partition),
     before,
@@ -234,5 +240,5 @@ async function remove(
   const client = await session.client();
   // Controllers do not answer Metadata.
   const seen = client.reachesControllers ? [] : await describeNewestTopics(client, names);
-  await deleteCounted(session, names, seen, ifExists);
+  await deleteCounted(session, names, seen, { ifExists, execute });
 }

@@ -17,9 +17,22 @@ export const defineOn =
     if (!command.options.some(({ long }) => long === '--json')) command.option('--json', 'print JSON');
     for (const option of connectionOptions()) command.addOption(option);
     return command.action((...values) =>
-      inSession(terminal, command.opts(), (session) => run(session, ...(values as never))),
+      inSession(terminal, { ...command.opts(), onlyReads: onlyReads(command) }, (session) =>
+        run(session, ...(values as never)),
+      ),
     );
   };
+
+const READS = /^(list|describe|get|versions|check|producers|health|damage|export|clone)$/;
+
+/** A command that is not known to read counts as a change. */
+function onlyReads(command: Command): boolean {
+  const [name, options] = [command.name(), command.opts()];
+  if (name === 'consume') return options['group'] === undefined;
+  if (name === 'compatibility') return options['set'] === undefined;
+  if (name === 'reassignments') return options['cancel'] !== true;
+  return READS.test(name) || options['readOnly'] === true;
+}
 
 async function inSession(
   terminal: Terminal,
@@ -60,3 +73,6 @@ export function defaultCommand(parent: Command, name: string): Command {
 
 /** Ends the output of a command that changes something only with --execute. */
 export const PREVIEW = 'This is a preview. Add --execute to apply it.';
+
+/** The exit code of a command that has only shown its change. It is not 0, because a script would take the change for made. */
+export const EXIT_PREVIEWED = 3;

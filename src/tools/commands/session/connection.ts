@@ -1,7 +1,6 @@
 /** Decides which cluster a command uses, and with which client properties. */
 import { join, resolve } from 'node:path';
 import { Option } from 'commander';
-import { Project, type ProjectRecord } from '../../../base/index.ts';
 import {
   clientProperties,
   mergeLayers,
@@ -11,6 +10,7 @@ import {
   type ClientEnvironment,
 } from '../../../client/index.ts';
 import type { Properties } from '../../../config/index.ts';
+import { DEFAULT_BROKER, ownCluster } from '../../../project/index.ts';
 import { assignment, duration, repeated, type Assignment } from './arguments.ts';
 import { profileNamed, readProfiles } from './profile-file.ts';
 
@@ -27,7 +27,7 @@ export const connectionOptions = (): Option[] =>
   [
     new Option(
       '-b, --bootstrap-server <host:port>',
-      `brokers, separated by commas (default: the project's broker, or ${LOCAL_BROKER})`,
+      `brokers, separated by commas (default: the project's broker, or ${DEFAULT_BROKER})`,
     ),
     new Option(
       '-F, --command-config <file>',
@@ -44,7 +44,6 @@ export const connectionOptions = (): Option[] =>
 
 export const BOOTSTRAP = 'bootstrap.servers';
 export const REGISTRY_URL = 'schema.registry.url';
-const LOCAL_BROKER = 'localhost:9092';
 /** `ottla start --secure` writes this file. */
 const SECURE_FILE = 'ottla-security/client.properties';
 const PROPERTY_PREFIX = 'OTTLA_CLIENT_';
@@ -55,6 +54,10 @@ export interface Connection {
   readonly currentProfile?: string | undefined;
   /** For the user, if the project's broker decides which cluster this is. */
   readonly note?: string | undefined;
+  /** That of the project's broker. */
+  readonly clusterId?: string | undefined;
+  /** Whether neither the user nor a project has chosen the cluster. */
+  readonly isDefault?: boolean;
   /** Set if the file of `--secure` was found instead of named. The broker may have been started without `--secure` since. */
   readonly found?: { readonly file: string; readonly without: Properties };
 }
@@ -68,7 +71,7 @@ export const propertiesOfFlags = (options: ConnectionOptions, sources: ClientEnv
 
 /**
  * Flags come first, then the file and the profile that flags name, then environment variables and their file, then the broker of the
- * project. Rejects with ClientPropertiesError, UsageError and FileError.
+ * project. Rejects with ClientPropertiesError, UsageError, ProjectError and FileError.
  */
 export async function readConnection(
   options: ConnectionOptions,
@@ -95,39 +98,27 @@ export async function readConnection(
     return { properties: over([]), currentProfile: profile.isCurrent ? profile.name : undefined };
   const isConfigured = options.commandConfig !== undefined || earlier.size > 0 || given.has('security.protocol');
   const isNamed = serversIn(given) !== undefined || given.has('bootstrap.controllers');
-  const project = isNamed ? undefined : await Project.nearest(folder, environment);
-  const running = await project?.running();
-  if (running?.isReady === false)
-    throw new Error(
-      `the broker of the project in ${running.folder} is still starting: wait for it, or name a cluster with -b`,
-    );
-  if (running?.service?.bootstrapServers) {
-    const { bootstrapServers, registryUrl, secureFolder } = running.service;
+  const project = isNamed ? undefined : await ownCluster(folder, environment, '-b');
+  if (project?.service.bootstrapServers) {
+    const { bootstrapServers, registryUrl, secureFolder, clusterId } = project.service;
     const secure = new Map(isConfigured ? [] : read(secureFolder && join(secureFolder, 'client.properties')));
     // Another start may have written its addresses to the file since.
     const own = new Map([...secure, ...defined({ [BOOTSTRAP]: bootstrapServers, [REGISTRY_URL]: registryUrl })]);
     if (registryUrl === undefined) own.delete(REGISTRY_URL);
-    const note = isDefault(running)
+    const note = isAmong(DEFAULT_BROKER, bootstrapServers)
       ? undefined
-      : `Using the broker of the project in ${running.folder}: ${bootstrapServers}.`;
-    return { properties: over(forRegistryOf(given, own)), note };
+      : `Using the broker of the project in ${project.folder}: ${bootstrapServers}.`;
+    return { properties: over(forRegistryOf(given, own)), note, clusterId };
   }
-  // Another project or Docker may have the default port now.
-  const last = project?.read();
-  const note =
-    last?.isDetached === true
-      ? `The broker of the project in ${last.folder} is not running, so this command tries the default address.`
-      : undefined;
   const file = resolve(folder, SECURE_FILE);
   const secure = new Map(isConfigured || fs.info(file) === undefined ? [] : read(file));
   const address = secure.get(BOOTSTRAP);
-  const without = over([[BOOTSTRAP, address ?? LOCAL_BROKER]]);
+  const without = over([[BOOTSTRAP, address ?? DEFAULT_BROKER]]);
   // The password goes only to the addresses in its file.
-  if (address === undefined || !isAmong(without.get(BOOTSTRAP), address)) return { properties: without, note };
-  return { properties: over(forRegistryOf(given, secure)), found: { file, without }, note };
+  if (address === undefined || !isAmong(without.get(BOOTSTRAP), address))
+    return { properties: without, isDefault: !isNamed };
+  return { properties: over(forRegistryOf(given, secure)), found: { file, without }, isDefault: !isNamed };
 }
-
-const isDefault = ({ service }: ProjectRecord): boolean => isAmong(LOCAL_BROKER, service?.bootstrapServers ?? '');
 
 /** The found properties, without those of the registry if the user has named another. */
 const forRegistryOf = (given: Properties, found: Properties): Properties =>

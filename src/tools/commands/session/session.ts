@@ -13,13 +13,17 @@ import {
 } from '../../../client/index.ts';
 import type { Properties } from '../../../config/index.ts';
 import type { RegistryClient } from '../../../services/serde/index.ts';
+import type { MetadataResponse } from '../../../wire/messages/index.ts';
 import { Output } from '../output/output.ts';
 import type { Terminal } from '../output/terminal.ts';
-import { readConnection, type ConnectionOptions } from './connection.ts';
+import { checkDefaultCluster } from '../../../project/index.ts';
+import { BOOTSTRAP, readConnection, type Connection, type ConnectionOptions } from './connection.ts';
 import { registryOf, registryPlace, type RegistryPlace } from './registry.ts';
 
 export interface SessionOptions extends ConnectionOptions {
   readonly json?: boolean;
+  /** Whether the command cannot change the cluster. */
+  readonly onlyReads?: boolean;
 }
 
 const CLIENT_DEFAULTS = { timeoutMs: 30_000, failsFast: true } as const;
@@ -37,6 +41,7 @@ export class Session {
   /** The error codes of the delays that have a note. */
   readonly #notedDelays = new Set<number>();
   #properties: Promise<Properties> | undefined;
+  #clusterId: string | undefined;
   #client: Client | undefined;
   #registryPlace: RegistryPlace | undefined;
 
@@ -54,8 +59,9 @@ export class Session {
   }
 
   async client(): Promise<Client> {
-    const defaults = { ...CLIENT_DEFAULTS, onDelay: this.#noteDelay };
-    return (this.#client ??= await createClient(await this.properties(), this.environment, defaults));
+    const properties = await this.properties();
+    const defaults = { ...CLIENT_DEFAULTS, onDelay: this.#noteDelay, clusterId: this.#clusterId };
+    return (this.#client ??= await createClient(properties, this.environment, defaults));
   }
 
   async registry(timeoutMs?: number): Promise<RegistryClient> {
@@ -108,28 +114,40 @@ export class Session {
   };
 
   async #chooseProperties(): Promise<Properties> {
-    const { properties, found, currentProfile, note } = await readConnection(
-      this.#options,
-      this.environment,
-      this.terminal.cwd(),
-    );
+    const connection = await readConnection(this.#options, this.environment, this.terminal.cwd());
+    this.#clusterId = connection.clusterId;
+    const properties = await this.#announce(connection);
+    if (connection.isDefault !== true) return properties;
+    const use = {
+      addresses: properties.get(BOOTSTRAP) ?? '',
+      isChange: this.#options.onlyReads !== true,
+      flag: '-b',
+      clusterId: async () => (await this.#metadata(properties))?.clusterId ?? undefined,
+    };
+    const note = await checkDefaultCluster(use, this.terminal.env);
+    if (note !== undefined) this.output.note(note);
+    return properties;
+  }
+
+  async #announce({ properties, found, currentProfile, note }: Connection): Promise<Properties> {
     if (note !== undefined) this.output.note(note);
     if (currentProfile !== undefined && this.terminal.stderr.isTTY === true)
       this.output.note(`Using profile ${currentProfile}.`);
     const unused = unusedProperties(properties);
     if (unused.length > 0) this.output.note(`These client properties have no effect: ${unused.join(', ')}.`);
-    if (found === undefined || (await this.#connects(properties))) return properties;
-    const isOpen = await this.#connects(found.without);
+    if (found === undefined || (await this.#metadata(properties))) return properties;
+    const isOpen = (await this.#metadata(found.without)) !== undefined;
     this.output.note(
       isOpen ? `The broker runs without --secure, so ${found.file} is not used.` : `Using ${found.file}.`,
     );
     return isOpen ? found.without : properties;
   }
 
-  async #connects(properties: Properties): Promise<boolean> {
+  /** Undefined without an answer. */
+  async #metadata(properties: Properties): Promise<MetadataResponse | undefined> {
     const client = await createClient(properties, this.environment, CLIENT_DEFAULTS);
     const answer = await client.metadata([]).catch(asValue);
     client.close();
-    return !isKafkaError(answer);
+    return isKafkaError(answer) ? undefined : answer;
   }
 }

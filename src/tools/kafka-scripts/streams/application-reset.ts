@@ -17,6 +17,7 @@ import {
   type TopicDescription,
   type TopicPartition,
 } from '../../../client/index.ts';
+import { checkDefaultCluster, DEFAULT_BROKER, ownCluster, ProjectError } from '../../../project/index.ts';
 import { BROKER_FLAGS, NO_ZOOKEEPER, withServers } from '../connecting.ts';
 import { fail } from '../failures.ts';
 import { pickFlags, type flags as consumerFlags } from '../groups/flags.ts';
@@ -53,6 +54,27 @@ const topicList = (options: ResetOptions, kind: 'input' | 'intermediate' | 'inte
 /** `List.toString` */
 const listText = (names: readonly string[]): string => `[${names.join(', ')}]`;
 
+/** The only script with a default address. */
+async function unnamedCluster(
+  session: Session,
+  connect: (servers: string) => Promise<Client>,
+  isChange: boolean,
+): Promise<Client> {
+  const [flag, { env }] = ['--bootstrap-server', session.terminal];
+  try {
+    const own = await ownCluster(session.terminal.cwd(), env, flag);
+    const client = await connect(own?.service.bootstrapServers || DEFAULT_BROKER);
+    const clusterId = async (): Promise<string | undefined> => (await client.metadata([])).clusterId ?? undefined;
+    const note =
+      own === undefined && (await checkDefaultCluster({ addresses: DEFAULT_BROKER, isChange, flag, clusterId }, env));
+    if (note) session.warn(note);
+    return client;
+  } catch (error) {
+    if (error instanceof ProjectError) fail(error.message);
+    throw error;
+  }
+}
+
 export const kafkaStreamsApplicationReset = scriptWithFlags({
   purpose:
     'Resets the offsets of a stopped Kafka Streams application and deletes its internal topics. Its local state stays.',
@@ -63,8 +85,12 @@ export const kafkaStreamsApplicationReset = scriptWithFlags({
     const id = options.required('application-id');
     const strategy = await strategyIn(options, session);
     const file = options.value(spellingOf(options, session, ['config-file', 'command-config'], ['Option', 'has been']));
-    const servers = options.value('bootstrap-server') ?? 'localhost:9092';
-    const client = await session.client(withServers(session.clientProperties(file), servers));
+    const connect = (servers: string): Promise<Client> =>
+      session.client(withServers(session.clientProperties(file), servers));
+    const servers = options.value('bootstrap-server');
+    const client = await (servers === undefined
+      ? unnamedCluster(session, connect, !options.has('dry-run'))
+      : connect(servers));
     const group = await stoppedGroup(client, id, options, session);
     const topics = inNameOrder(await describeTopics(client), ({ name }) => name).filter(
       ({ isInternal }) => !isInternal,

@@ -1,0 +1,78 @@
+/** What `ottla start` leaves in the user's state folder for the other commands. */
+import { realpathSync, statSync } from 'node:fs';
+
+interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** What a start has opened. */
+export interface ProjectService {
+  readonly readyMessage: string;
+  /** Empty for a node without a broker. */
+  readonly bootstrapServers: string;
+  readonly clusterId?: string | undefined;
+  readonly registryUrl?: string | undefined;
+  readonly proxyUrl?: string | undefined;
+  readonly consoleUrl?: string | undefined;
+  readonly controlUrl?: string | undefined;
+  readonly controlToken?: string | undefined;
+  readonly metricsUrls?: readonly string[];
+  readonly secureFolder?: string | undefined;
+  /** One listener of each broker. */
+  readonly brokers: readonly (Address & { readonly hasTls: boolean })[];
+  readonly listeners: readonly Address[];
+  readonly registries: readonly Address[];
+  /** The `meta.properties` of each node on the disk. */
+  readonly nodeFiles?: readonly string[];
+  /** The flags, variables and files of the start by name, with their values or digests. */
+  readonly inputs: Readonly<Record<string, string>>;
+}
+
+export interface ProjectRecord {
+  readonly folder: string;
+  /** The `folderId` of the project and of its data folders, by path. */
+  readonly folderIds?: Readonly<Record<string, string | undefined>>;
+  /** Only for messages: no command sends a signal. */
+  readonly pid: number;
+  /** ms since the epoch. It also tells one start from the next. */
+  readonly startedMs: number;
+  readonly isDetached: boolean;
+  /** False during the start, when `service` is still that of the start before. */
+  readonly isReady: boolean;
+  readonly service?: ProjectService | undefined;
+  /** The flags of this start that decide where its data is. */
+  readonly dataFlags?: Readonly<Record<string, string>>;
+  readonly dataFolders: readonly string[];
+  readonly exitCode?: number | undefined;
+}
+
+/** Resolves symbolic links and, on Windows, the letter case. A path that does not exist stays as it is. */
+export function realPath(path: string): string {
+  try {
+    return realpathSync.native(path);
+  } catch {
+    return path;
+  }
+}
+
+/**
+ * Stays when a folder is renamed, and differs for a copy and for a new folder at the same path. Undefined for a missing folder, and
+ * on a file system without times of creation, because inodes are reused.
+ */
+export function folderId(path: string): string | undefined {
+  try {
+    const { ino, birthtimeNs } = statSync(path, { bigint: true });
+    return birthtimeNs > 0n ? `${ino}-${birthtimeNs}` : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Changes each path in the project's former folder. */
+export function movedTo(record: ProjectRecord, folder: string): ProjectRecord {
+  if (folder === record.folder) return record;
+  const inJson = (path: string): string => JSON.stringify(path).slice(1, -1);
+  const former = new RegExp(`(?<=[" '])${RegExp.escape(inJson(record.folder))}(?=["/\\\\])`, 'g');
+  return JSON.parse(JSON.stringify(record).replace(former, () => inJson(folder))) as ProjectRecord;
+}
