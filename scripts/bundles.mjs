@@ -106,6 +106,18 @@ async function graph() {
   return (await bundle.generate({ ...OUTPUT, codeSplitting: { groups: [group] } })).output;
 }
 
+const GETTER =
+  /^Object\.defineProperty\(exports, "([\w$]+)", \{\n\tenumerable: true,\n\tget: function\(\) \{\n\t\treturn ([\w$]+);\n\t\}\n\}\);$/gm;
+const CONSTANT = /^(?:const|(?:async )?function\*?|var(?= [\w$]+ = class\b)) ([\w$]+)/gm;
+
+/** Rolldown ends a chunk with a getter for each export, which costs a call at each use. A value that never changes needs none. */
+function withPlainExports(code) {
+  const constants = new Set(code.matchAll(CONSTANT).map(([, name]) => name));
+  return code.replaceAll(GETTER, (getter, name, value) =>
+    constants.has(value) ? `exports.${name} = ${value};` : getter,
+  );
+}
+
 async function loader(input, banner) {
   await using bundle = await rolldown({ ...INPUT, input });
   return (await bundle.generate({ ...OUTPUT, intro: banner })).output[0].code;
@@ -131,7 +143,7 @@ export async function writeBundles(folder) {
     // A chunk is read as Latin-1.
     const found = /[^\0-\x7f].{0,60}/.exec(code);
     if (found !== null) throw new Error(`write this character of ${fileName} as \\uXXXX: ${found[0]}`);
-    files[`chunks/${fileName}`] = code;
+    files[`chunks/${fileName}`] = withPlainExports(code);
   }
   for (const [path, text] of Object.entries(files)) {
     mkdirSync(dirname(`${folder}/${path}`), { recursive: true });

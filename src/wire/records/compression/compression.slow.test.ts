@@ -241,6 +241,16 @@ test('native lz4 compresses large data in another thread, to the same frame', as
   expect(packed.equals(lz4Codec().compress(data, undefined))).toBe(true);
 });
 
+test('zstd decompresses small frames in one context, which a refused frame does not disturb', () => {
+  const codec = zstdCodec();
+  const [first, second] = [text.subarray(0, 9_000), text.subarray(9_000, 20_000)];
+  const [one, other] = [codec.compress(first, undefined), codec.compress(second, undefined)];
+  expect(codec.decompress(one, 1 << 20).buffer).toBe(codec.decompress(other, 1 << 20).buffer);
+  expect(() => codec.decompress(Buffer.from(one).fill(0xff, 20, 60), 1 << 20)).toThrow(CorruptRecordError);
+  expect(codec.decompress(other, 1 << 20).equals(second)).toBe(true);
+  expect(codec.decompress(Buffer.concat([one, other]), 1 << 20).equals(text.subarray(0, 20_000))).toBe(true);
+});
+
 test('zstd compresses and decompresses large data in the thread pool, and reports damage', async () => {
   const [codec, large] = [zstdCodec(), Buffer.alloc(5 * 2 ** 20, 'large')];
   const packed = await codec.compressLarge(large, 3, systemClock);

@@ -2,6 +2,7 @@ import type { ZstdOptions } from 'node:zlib';
 import { CorruptRecordError, RecordsTooLargeError } from '../errors.ts';
 import { decodingError, type Codec } from './codec.ts';
 import { chunkBytes, isTooLarge, zlib } from './gzip.ts';
+import { decompressInSharedContext } from './zstd-context.ts';
 import { zstdFrames } from './zstd-frames.ts';
 
 const DEFAULT_LEVEL = 3;
@@ -21,12 +22,17 @@ export function zstdCodec(): Codec {
           error === null ? resolve(packed) : reject(error),
         );
       }),
-    reusesMemory: false,
+    reusesMemory: true,
     decompress: (data, maxBytes) => {
       try {
         const frames = frameByFrame(data, maxBytes);
         let next = frames.next();
-        while (next.done !== true) next = frames.next(decompressFrame(next.value));
+        while (next.done !== true) {
+          const { frame, room } = next.value;
+          // A second frame would overwrite the first.
+          const shared = frame.length === data.length ? decompressInSharedContext(frame, room) : undefined;
+          next = frames.next(shared ?? decompressFrame(next.value));
+        }
         return next.value;
       } catch (error) {
         throw decodingError('zstd', error);
