@@ -179,10 +179,10 @@ function inOneDirectory(answer: Fields, prefix: string): Fields {
 
 function normalStruct(shape: Shape, path: string, value: Fields, symbols: Symbols): unknown {
   return Object.fromEntries(
-    Object.entries(shape).map(([name, field]) => [
-      name,
-      normalField(field, name, `${path}.${name}`, value[name], symbols),
-    ]),
+    // Ottla's own tagged field is not sent while it is empty.
+    Object.entries(shape)
+      .filter(([name]) => name !== 'departures' || (value[name] as unknown[]).length > 0)
+      .map(([name, field]) => [name, normalField(field, name, `${path}.${name}`, value[name], symbols)]),
   );
 }
 

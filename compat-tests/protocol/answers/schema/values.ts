@@ -140,8 +140,9 @@ interface LimitValue {
 }
 
 function limitsOf(shape: Shape, version: number, value: Fields, above: string): LimitValue[] {
+  // Apache Kafka does not have the field `withDepartures`.
   return Object.entries(shape)
-    .filter(([, { spec }]) => version >= spec.since && version <= spec.until)
+    .filter(([name, { spec }]) => version >= spec.since && version <= spec.until && name !== 'withDepartures')
     .flatMap(([name, field]) => {
       const label = above === '' ? name : `${above}.${name}`;
       return limitsOfField(field, version, value[name], label).map((each) => ({ ...each, path: [name, ...each.path] }));
