@@ -216,8 +216,9 @@ export const confluentSchemaRegistry = once(() =>
   orMissing('@confluentinc/schemaregistry from npm', () => nodePackage('@confluentinc/schemaregistry', '1.10.1')),
 );
 
+/** In release 12, `start()` returns before any broker is ready (docs/starting/docker.md). */
 export const testcontainersForNode = once(() =>
-  orMissing('@testcontainers/kafka from npm', () => nodePackage('@testcontainers/kafka', '12.2.0')),
+  orMissing('@testcontainers/kafka from npm', () => nodePackage('@testcontainers/kafka', '11.14.0')),
 );
 
 export const platformaticKafka = once(() =>

@@ -1,23 +1,14 @@
 import { runInNewContext } from 'node:vm';
 import { expect, test } from '@jest/globals';
-import { asError, isError, messageOf } from './errors.ts';
-import { FileError, isFileError } from './file-system.ts';
+import { asError, messageOf } from './errors.ts';
 
-test('an error of another realm is recognized', () => {
-  const copy: unknown = runInNewContext("new (class extends Error { name = 'FileError' })('full')");
-  expect([copy, new FileError('EIO', 'read', 'a'), new Error('a')].map(isFileError)).toEqual([false, true, false]);
-  expect(isError(copy, 'WireError', 'FileError')).toBe(true);
-  expect(asError(copy)).toBe(copy);
-  expect(messageOf(copy)).toBe('full');
+test('an error of another realm, and one that only inherits from Error, keep their message', () => {
+  for (const error of [runInNewContext("new Error('full')"), Object.create(new Error('full'))] as unknown[]) {
+    expect(asError(error)).toBe(error);
+    expect(messageOf(error)).toBe('full');
+  }
 });
 
-test('the reason of an aborted signal is an error', () => {
-  expect(isError(AbortSignal.abort().reason, 'AbortError')).toBe(true);
+test.each([undefined, null, 'full', { name: 'FileError', message: 'full' }])('%j becomes an error', (value) => {
+  expect(asError(value)).toBeInstanceOf(Error);
 });
-
-test.each([undefined, null, 'FileError', { name: 'FileError', message: 'a topic can have this name' }])(
-  '%j is no error',
-  (value) => {
-    expect([isError(value), isFileError(value), isError(asError(value))]).toEqual([false, false, true]);
-  },
-);

@@ -22,10 +22,9 @@ export {
 export { GIT_IGNORE, makeDataFolder } from './data-folder.ts';
 export { makeDurableDirectory } from './durable-directory.ts';
 export { isoDurationMs, milliseconds } from './duration.ts';
-export { asError, isError, messageOf } from './errors.ts';
+export { asError, messageOf } from './errors.ts';
 export { EventLoopDelay, eventLoopTimes } from './event-loop-delay.ts';
 export { every } from './every.ts';
-export { extended } from './extended.ts';
 export { attempt, diskFileSystem, writeReport } from './disk-file-system.ts';
 export { readUnsized, streamOfFile } from './file-stream.ts';
 export {
@@ -38,7 +37,6 @@ export {
   type FileInfo,
   type FileSystem,
 } from './file-system.ts';
-export { groupBy } from './group-by.ts';
 export {
   atOnce,
   awaiting,
@@ -57,7 +55,6 @@ export { countBefore } from './count-before.ts';
 export { bootId, bootTimeMs } from './boot.ts';
 export { holdProcess } from './hold-process.ts';
 export { Histogram } from './histogram.ts';
-export { nodeCrypto, nodeHttp, nodeHttps, nodeThreads, nodeZlib } from './lazy-modules.ts';
 export { KeptPorts } from './kept-ports.ts';
 export { listen, probePort, type Listening } from './listen.ts';
 export { withoutAudit, type AuditDetails, type AuditEvent, type AuditLog } from './audit-log.ts';

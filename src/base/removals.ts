@@ -10,7 +10,7 @@ const PATHS_FOR_THREAD = 500;
 /** Fewer paths get it after this time in the queue, because each can be a folder, ms. */
 const WAIT_FOR_THREAD_MS = 1_000;
 
-/** A text, because the bundles have no file for it. */
+/** A text, because the build has no file for it. */
 const PROGRAM = `
 const { rmSync } = require('node:fs');
 for (const path of require('node:worker_threads').workerData) rmSync(path, { force: true, recursive: true });`;

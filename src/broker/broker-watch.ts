@@ -11,12 +11,13 @@
  *
  * A broker that is fenced by mistake returns with its next heartbeat.
  */
-import { Backoff, isError, isLoopback, sleep, type Clock } from '../base/index.ts';
+import { Backoff, isLoopback, sleep, type Clock } from '../base/index.ts';
 import type { BrokerConfig } from '../config/index.ts';
 import { formatAddress } from '../adapters/http/index.ts';
 import type { ControllerRequests, Endpoint, MetadataImage } from '../metadata/index.ts';
 import { portState, type Address, type Connect } from '../adapters/network/index.ts';
 import { readImitation, type ConnectionContext } from '../server/index.ts';
+import { NotCoordinatorError } from '../coordinator/index.ts';
 
 /** The first and the longest pause between attempts to find an open port, and to find it closed. */
 const SEARCH_PAUSES_MS = [50, 60_000] as const;
@@ -150,7 +151,7 @@ export class BrokerWatch {
     try {
       await this.#controller?.request('brokerEnded', { brokerId: watched.id, brokerEpoch: watched.epoch });
     } catch (error) {
-      if (!isError(error, 'NotCoordinatorError')) throw error;
+      if (!(error instanceof NotCoordinatorError)) throw error;
       watched.reportedAtMs = undefined;
       await sleep(this.#options.clock, CHECK_PAUSES_MS[1]);
     }

@@ -1,13 +1,5 @@
 import { join } from 'node:path';
-import {
-  decodeLeniently,
-  diskFileSystem,
-  isError,
-  isFileError,
-  type Clock,
-  type Logger,
-  type Random,
-} from '../base/index.ts';
+import { decodeLeniently, diskFileSystem, isFileError, type Clock, type Logger, type Random } from '../base/index.ts';
 import {
   controllerStoreConfigs,
   type BrokerConfig,
@@ -56,12 +48,12 @@ export const etcdFolderOf = (config: BrokerConfig): string => join(config.get('m
 
 async function openManaged(services: ControllerStoreServices): Promise<ControllerStore> {
   const { config } = services;
-  const { ManagedEtcd } = await import('../adapters/managed-etcd/index.ts');
+  const { ManagedEtcd, ManagedEtcdError } = await import('../adapters/managed-etcd/index.ts');
   try {
     const etcd = await ManagedEtcd.open({ ...services, nodeId: config.get('node.id'), folder: etcdFolderOf(config) });
     return { store: etcd.store, routes: etcdRoutes(etcd), close: () => etcd.close() };
   } catch (error) {
-    if (!isError(error, 'ManagedEtcdError')) throw error;
+    if (!(error instanceof ManagedEtcdError)) throw error;
     const name = controllerStoreConfigs.store;
     throw new UnusableConfigError([{ name, message: `${name} is managed, but ${error.message}` }]);
   }

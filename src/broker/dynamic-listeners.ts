@@ -1,12 +1,11 @@
-import { isError } from '../base/index.ts';
 import { endpointText, readListeners, type BrokerConfig, type Listener } from '../config/index.ts';
 import type { MetadataImage } from '../metadata/index.ts';
-import type { Listeners } from '../server/index.ts';
+import { ListenError, type Listeners } from '../server/index.ts';
 import type { BrokerContext } from './context.ts';
 import { configAfter, type ConfigChanges } from './listener-keys.ts';
 import { LOGGERS } from './loggers.ts';
 import type { Security } from './security.ts';
-import type { ListenerPlan } from './settings.ts';
+import { UnusableConfigError, type ListenerPlan } from './settings.ts';
 
 interface Parts {
   readonly listening: Listeners;
@@ -66,7 +65,7 @@ export class DynamicListeners {
         if (!this.#addresses.has(listener.name)) await this.#parts.securityOf(next, listener);
       return undefined;
     } catch (error) {
-      if (isError(error, 'UnusableConfigError')) return error.message;
+      if (error instanceof UnusableConfigError) return error.message;
       throw error;
     }
   }
@@ -115,7 +114,7 @@ export class DynamicListeners {
       openPorts.set(name, port);
       logger.info('added a listener', { listener: name, port });
     } catch (error) {
-      if (!isError(error, 'ListenError', 'UnusableConfigError')) throw error;
+      if (!(error instanceof ListenError || error instanceof UnusableConfigError)) throw error;
       logger.error(`cannot add the listener ${name}: ${error.message}`);
     }
   }

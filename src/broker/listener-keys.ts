@@ -1,6 +1,6 @@
 import type * as Authentication from '../security/authentication/index.ts';
 import type { TlsAcceptor, TlsSettings } from '../security/authentication/index.ts';
-import { diskFileSystem, isError, type Logger } from '../base/index.ts';
+import { diskFileSystem, type Logger } from '../base/index.ts';
 import { listenerProtocol, readListeners, type BrokerConfig } from '../config/index.ts';
 import { ConfigResourceType, type MetadataImage } from '../metadata/index.ts';
 
@@ -124,7 +124,7 @@ export class ListenerKeys {
       const after = this.#read(listener, config);
       return this.#authentication.replacementProblem(config, before, after) ?? after;
     } catch (error) {
-      if (!isError(error, 'SecuritySettingsError')) throw error;
+      if (!(error instanceof this.#authentication.SecuritySettingsError)) throw error;
       return error.message;
     }
   }

@@ -6,7 +6,7 @@ import type {
   ScramName,
   TlsAcceptor,
 } from '../security/authentication/index.ts';
-import { diskFileSystem, isError, messageOf, type Clock, type LogLevels, type Random } from '../base/index.ts';
+import { diskFileSystem, messageOf, type Clock, type LogLevels, type Random } from '../base/index.ts';
 import { listenerProtocol, readListeners, type BrokerConfig } from '../config/index.ts';
 import { httpSender, type HttpEndpoint, type HttpSecurity, type SendHttpRequest } from '../adapters/http/index.ts';
 import { ScramMechanism, tokenHmac, type MetadataImage } from '../metadata/index.ts';
@@ -106,7 +106,7 @@ export async function openSecurity(
       reload: (next) => keys.reload(next, services.logger),
     };
   } catch (error) {
-    if (!isError(error, 'SecuritySettingsError')) throw error;
+    if (!(error instanceof authentication.SecuritySettingsError)) throw error;
     throw new UnusableConfigError([{ name: 'listeners', message: error.message }]);
   }
 }
@@ -178,7 +178,7 @@ class IncomingSecurity {
       return await acceptor.accept(socket);
     } catch (error) {
       // Load balancers and port checks connect without sending anything. A client that leaves has not been refused.
-      if (socket.bytesRead > 0 && !isError(error, 'AbandonedHandshake'))
+      if (socket.bytesRead > 0 && !(error instanceof this.#authentication.AbandonedHandshake))
         this.#services.levels?.audit.failedSignIn({ user: undefined, address, listener, reason: messageOf(error) });
       throw error;
     }

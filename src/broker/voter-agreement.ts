@@ -10,7 +10,7 @@
  * - A node stops as soon as another voter is Apache Kafka, or a second controller. The controller stops when a voter accepts a
  *   later process.
  */
-import { holdProcess, isError, randomUuid, sleep, type Clock, type Logger } from '../base/index.ts';
+import { holdProcess, randomUuid, sleep, type Clock, type Logger } from '../base/index.ts';
 import type { Voter } from '../config/index.ts';
 import { formatAddress } from '../adapters/http/index.ts';
 import {
@@ -21,7 +21,7 @@ import {
   refuseForVoter,
   storeAgreedVoters,
 } from '../metadata/index.ts';
-import { NodeClient, type Connect } from '../adapters/network/index.ts';
+import { NodeClient, NodeUnavailableError, type Connect } from '../adapters/network/index.ts';
 import { ConnectionRates } from '../security/authorization/index.ts';
 import { BufferPool, Listeners, Pipeline, route, voterRoutes, type Route } from '../server/index.ts';
 import { DescribeCandidate, DescribeVoter, type Infer } from '../wire/index.ts';
@@ -222,7 +222,7 @@ async function ask(client: NodeClient): Promise<Found> {
       };
     return { kind: 'voter', description: await client.send(DescribeVoter, {}, { timeoutMs: TIMEOUT_MS }) };
   } catch (error) {
-    if (!isError(error, 'NodeUnavailableError')) throw error;
+    if (!(error instanceof NodeUnavailableError)) throw error;
     return { kind: 'nothing', reason: error.message };
   }
 }

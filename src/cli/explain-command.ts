@@ -1,5 +1,4 @@
 import { Command, Option } from 'commander';
-import { isError } from '../base/index.ts';
 import { formatAddress } from '../adapters/http/index.ts';
 import { ownCluster } from '../project/index.ts';
 import { printError } from '../launch/index.ts';
@@ -71,7 +70,7 @@ async function printText(command: Command, operation: string, parameters: object
     process.stdout.write(`${answer.text}\n`);
   } catch (error) {
     const { message, cause } = error as Error;
-    const why = isError(cause)
+    const why = Error.isError(cause)
       ? `${cause.message}; start the broker with --control ${URL.parse(url ?? '')?.host}`
       : message;
     printError(new Error(url === undefined ? why : `${url}: ${why}`));

@@ -77,7 +77,6 @@ export function huntCommand(): Command {
       if (flags[name] !== undefined && process.platform === 'win32')
         command.error(`error: --${name} needs the shell and the process groups of Linux or macOS; on Windows, use WSL`);
     }
-    const { startHunted } = await import('../test-kit/index.ts');
     const { dependencyOf, hunt, idsNamed } = await import('../hunt/index.ts');
     const parsed = <T>(name: 'dependency' | 'only', parse: (text: string) => T): T[] => {
       try {
@@ -93,9 +92,7 @@ export function huntCommand(): Command {
     const replay = ['ottla', 'hunt', ...replayFlags(flags), ...(words.length > 0 ? ['--', ...words] : [])]
       .map(shellWord)
       .join(' ');
-    process.exit(
-      await holdProcess(hunt({ ...flags, ...chosen, words, dependencies, replay, startCluster: startHunted })),
-    );
+    process.exit(await holdProcess(hunt({ ...flags, ...chosen, words, dependencies, replay })));
   });
 }
 

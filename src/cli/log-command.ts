@@ -4,7 +4,6 @@ import { Command } from 'commander';
 import {
   diskFileSystem as fs,
   FileError,
-  isError,
   isFileError,
   isInside,
   Progress,
@@ -81,7 +80,7 @@ function withUserErrors<A extends unknown[]>(action: (...args: A) => Promise<voi
     try {
       await action(...args);
     } catch (error) {
-      if (!(isFileError(error) || isError(error, 'NotADataFolderError') || isError(error, 'LogDirectoryError')))
+      if (!(isFileError(error) || error instanceof NotADataFolderError || error instanceof LogDirectoryError))
         throw error;
       process.stderr.write(`ottla: ${isFileError(error) ? explained(error) : error.message}\n`);
       process.exitCode = EXIT.failed;

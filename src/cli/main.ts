@@ -1,5 +1,5 @@
+import { createRequire } from 'node:module';
 import { Command } from 'commander';
-import manifest from '../../package.json' with { type: 'json' };
 import { detach, isDetaching } from './detach-call.ts';
 import { configureUsageErrors } from './misuse.ts';
 import { startScript } from './script-call.ts';
@@ -11,9 +11,10 @@ const CLIENT_COMMAND = /^(topics|produce|consume|groups|configs|acls|users|quota
 /** Loads only the commands that the first argument can mean. */
 async function programFor(name: string): Promise<Command> {
   if (CLIENT_COMMAND.test(name)) return (await import('../tools/commands/index.ts')).clientProgram(process);
+  const { version } = createRequire(import.meta.url)('../../package.json') as { version: string };
   const program = new Command('ottla')
     .description("Apache Kafka's little sister: a Kafka-wire-compatible broker")
-    .version(manifest.version)
+    .version(version)
     .addHelpText(
       'after',
       "\nApache Kafka's scripts run as `ottla kafka-topics` and so on; `ottla kafka-scripts` lists them.",

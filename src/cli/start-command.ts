@@ -28,10 +28,7 @@ export const testKit: TestKit = {
   startControlled: async (...args) => (await import('../test-kit/index.ts')).startControlled(...args),
   async readContents(options) {
     const sources = contentsSources(options);
-    if (sources.length === 0) return [];
-    // A start of the test kit needs no second bundle with this code.
-    if (options.isTest !== true) return readContents(sources);
-    return (await import('../test-kit/index.ts')).readAllContents(sources);
+    return sources.length === 0 ? [] : readContents(sources);
   },
   loadContents,
   runScript: async ({ access }, ...call) =>

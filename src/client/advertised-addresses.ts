@@ -1,5 +1,5 @@
 /** Explains the most common mistake with Kafka: the bootstrap server answers, but advertises addresses that do not work from here. */
-import { isError, within } from '../base/index.ts';
+import { within } from '../base/index.ts';
 import { NodeUnavailableError } from '../adapters/network/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import { Metadata } from '../wire/messages/index.ts';
@@ -41,7 +41,7 @@ export function checkingAdvertised(transport: Transport, warn?: (message: string
         const cause = await within(
           client.clock,
           0,
-          attempt.then(String, (error: Error) => (isError(error.cause) && error.cause.message) || error.message),
+          attempt.then(String, (error: Error) => (Error.isError(error.cause) && error.cause.message) || error.message),
           'no answer',
         );
         const detail = `${addressKey(server)} answers, but broker ${to.nodeId} advertises ${addressKey(to)}, which cannot be reached`;
@@ -52,7 +52,7 @@ export function checkingAdvertised(transport: Transport, warn?: (message: string
       }
     }
     return attempt.catch((error: unknown) => {
-      if (!isError<NodeUnavailableError>(error, 'NodeUnavailableError') || !isUnanswered(error)) throw error;
+      if (!(error instanceof NodeUnavailableError) || !isUnanswered(error)) throw error;
       const message = `${error.message}. Broker ${to.nodeId} advertises this address; if it runs, ${ADVICE}`;
       throw new NodeUnavailableError(error.reason, message, error.cause);
     });
@@ -77,7 +77,7 @@ export function checkingAdvertised(transport: Transport, warn?: (message: string
 
 /** A broker that refuses a password or a version was reached. */
 const isUnanswered = ({ reason, cause }: NodeUnavailableError): boolean =>
-  reason !== 'no common version' && !(isError(cause) && 'errorCode' in cause);
+  reason !== 'no common version' && !(Error.isError(cause) && 'errorCode' in cause);
 
 /** A bootstrap server that answers both before and after all advertised addresses have failed. Adds one that works to `reached`. */
 async function onlyWayIn(

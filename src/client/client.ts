@@ -1,4 +1,4 @@
-import { groupBy, ZERO_UUID, type Clock } from '../base/index.ts';
+import { ZERO_UUID, type Clock } from '../base/index.ts';
 import { ErrorCode, isRetriable, type Infer, type Message, type MessagePair } from '../wire/index.ts';
 import type { MetadataResponse } from '../wire/messages/index.ts';
 import { ClusterView, type CoordinatorType, type LogIdentity, type Route } from './cluster-view.ts';
@@ -232,7 +232,7 @@ export class Client {
     for (let retries = 0; ; retries++) {
       const routes = await findRoutes(itemsAt(open), deadline, retries > 0).catch(asValue);
       const routed = open.map((index, at) => ({ index, route: isKafkaError(routes) ? routes : (routes[at] as Route) }));
-      const shares = groupBy(routed, ({ route }) => (isKafkaError(route) ? route : route.nodeId));
+      const shares = Map.groupBy(routed, ({ route }) => (isKafkaError(route) ? route : route.nodeId));
       await Promise.all(
         [...shares.values()].map(async (share) => {
           const [route, indexes] = [share[0]?.route as Route, share.map(({ index }) => index)];

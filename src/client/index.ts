@@ -215,3 +215,4 @@ export { consumerOptions, producerOptions } from './properties/record-options.ts
 export { REGISTRY_PROPERTY, unusedProperties } from './properties/unused.ts';
 export { asPathPart } from './path-part.ts';
 export { blamesAdvertisedAddress, checkingAdvertised } from './advertised-addresses.ts';
+export { ClientPropertiesError } from './properties/values.ts';

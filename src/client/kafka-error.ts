@@ -1,4 +1,3 @@
-import { isError } from '../base/index.ts';
 import { ErrorCode, errorName } from '../wire/index.ts';
 
 /** For responses without a message. Other codes are clear from their names. */
@@ -40,7 +39,7 @@ export class KafkaError extends Error {
   }
 }
 
-export const isKafkaError = (value: unknown): value is KafkaError => isError<KafkaError>(value, 'KafkaError');
+export const isKafkaError = (value: unknown): value is KafkaError => value instanceof KafkaError;
 
 /** Whether the code says that no topic has the name or the id in the request. */
 export const isMissingTopic = (code: number | undefined): boolean =>

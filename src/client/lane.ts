@@ -1,6 +1,6 @@
-import { isError, within, type Clock } from '../base/index.ts';
-import type { NodeUnavailableError } from '../adapters/network/index.ts';
-import { ErrorCode, type Infer, type Input, type Message, type MessagePair } from '../wire/index.ts';
+import { within, type Clock } from '../base/index.ts';
+import { NodeUnavailableError } from '../adapters/network/index.ts';
+import { ErrorCode, WireError, type Infer, type Input, type Message, type MessagePair } from '../wire/index.ts';
 import type { Deadline } from './deadline.ts';
 import { KafkaError } from './kafka-error.ts';
 import { addressKey, type BrokerAddress, type Channel, type Transport } from './transport.ts';
@@ -163,8 +163,8 @@ export class Lane {
 const TLS_FAILURE = /^ERR_(SSL|TLS)_|CERT|^UNABLE_TO_/;
 
 function translated(error: Error): Error {
-  if (isError(error, 'WireError')) return new KafkaError(ErrorCode.UNSUPPORTED_VERSION, undefined, error.message);
-  if (!isError<NodeUnavailableError>(error, 'NodeUnavailableError')) return error;
+  if (error instanceof WireError) return new KafkaError(ErrorCode.UNSUPPORTED_VERSION, undefined, error.message);
+  if (!(error instanceof NodeUnavailableError)) return error;
   const { reason, cause, message } = error;
   const { errorCode, code = '' } = (cause ?? {}) as { readonly errorCode?: number; readonly code?: string };
   if (errorCode !== undefined) return new KafkaError(errorCode, undefined, message);

@@ -1,5 +1,3 @@
-import { groupBy } from '../base/index.ts';
-
 export interface TopicPartition {
   readonly topic: string;
   readonly partition: number;
@@ -23,7 +21,7 @@ export function byTopic<T extends TopicPartition, R>(
   items: Iterable<T>,
   entryOf: (item: T) => R,
 ): { name: string; partitions: R[] }[] {
-  return [...groupBy(items, ({ topic }) => topic)].map(([name, all]) => ({ name, partitions: all.map(entryOf) }));
+  return [...Map.groupBy(items, ({ topic }) => topic)].map(([name, all]) => ({ name, partitions: all.map(entryOf) }));
 }
 
 /** Returns a function that finds the item of a partition. */

@@ -1,7 +1,7 @@
-import { isError, type Clock } from '../base/index.ts';
+import type { Clock } from '../base/index.ts';
 import type { Principal } from '../metadata/index.ts';
 import { NodeClient, NodeUnavailableError, type Address, type Connect } from '../adapters/network/index.ts';
-import type { Infer, Input, Message, MessagePair } from '../wire/index.ts';
+import { WireError, type Infer, type Input, type Message, type MessagePair } from '../wire/index.ts';
 import { ApiVersions, Fetch } from '../wire/messages/index.ts';
 
 export interface BrokerAddress extends Address {
@@ -117,7 +117,7 @@ class LocalChannel implements Channel {
         .then(answered)
         .then(finish, (error: Error) =>
           // Over the network, the broker would close the connection.
-          fail(isError(error, 'WireError') ? error : new NodeUnavailableError('closed', error.message, error)),
+          fail(error instanceof WireError ? error : new NodeUnavailableError('closed', error.message, error)),
         );
     });
 

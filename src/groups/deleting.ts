@@ -1,5 +1,5 @@
 /** Removes groups and offsets on request, and the offsets of deleted topics. */
-import { groupBy, ZERO_UUID, type Work } from '../base/index.ts';
+import { ZERO_UUID, type Work } from '../base/index.ts';
 import type { DeepReadonly, RequestId } from '../coordinator/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { OffsetDeleteRequest } from '../wire/messages/index.ts';
@@ -84,7 +84,7 @@ const indexes = new WeakMap<Topics, ReadonlyMap<string, Topics>>();
 
 function byName(topics: Topics): ReadonlyMap<string, Topics> {
   let index = indexes.get(topics);
-  if (index === undefined) indexes.set(topics, (index = groupBy(topics, ({ name }) => name)));
+  if (index === undefined) indexes.set(topics, (index = Map.groupBy(topics, ({ name }) => name)));
   return index;
 }
 

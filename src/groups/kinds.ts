@@ -13,10 +13,6 @@ interface Entry {
   readonly recordTypes: readonly number[];
   /** Undefined until `lazy.load` has finished. */
   kind?: ModernGroupKind;
-  /**
-   * `load` imports a separate bundle (scripts/bundles.mjs), which has its own copies of the modules that it imports. So
-   * `instanceof` does not work for objects that pass between a kind and the other code.
-   */
   readonly lazy?: { readonly apis: readonly GroupApi[]; load(): Promise<ModernGroupKind> };
 }
 

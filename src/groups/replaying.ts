@@ -1,5 +1,4 @@
 /** The only code that changes the stored (hard) state of groups: the replay of records. */
-import { extended } from '../base/index.ts';
 import type { LogPosition, DeepReadonly } from '../coordinator/index.ts';
 import type { GroupMetadataValue } from '../wire/messages/logs/index.ts';
 import type { GroupRecord } from './group-records.ts';
@@ -15,14 +14,14 @@ export function replayGroupRecord(hard: Groups, record: GroupRecord, { offset: r
     case 'offsetCommit': {
       const { groupId, topic, partition, value } = record;
       if (value === null) removeOffset(hard, groupId, topic, partition);
-      else setOffset(groupOf(hard, groupId).offsets, topic, partition, extended(value, { recordOffset }));
+      else setOffset(groupOf(hard, groupId).offsets, topic, partition, { ...value, recordOffset });
       return;
     }
     case 'pendingOffset': {
       const { groupId, topic, partition, value, producerId } = record;
       const { pending } = groupOf(hard, groupId);
       const offsets = valueOf(pending, producerId, (): Offsets => new Map());
-      setOffset(offsets, topic, partition, extended(value, { recordOffset }));
+      setOffset(offsets, topic, partition, { ...value, recordOffset });
       valueOf(hard.transactions, producerId, () => new Set()).add(groupId);
       return;
     }

@@ -1,6 +1,6 @@
 /** Translates a compose file into the options of one start for each of its clusters. */
 import { resolve } from 'node:path';
-import { diskFileSystem, isError } from '../base/index.ts';
+import { diskFileSystem } from '../base/index.ts';
 import { formatAddress } from '../adapters/http/index.ts';
 import { listenerForHttp, UnusableConfigError } from '../broker/index.ts';
 import { listenerProtocol, mergeProperties } from '../config/index.ts';
@@ -50,7 +50,7 @@ export async function readComposePlan(
       at === 0 ? options : { ...(host && { host }), strict, logLevel, schemaRegistry, memory, metrics: false };
     const own = { logger, variables: {}, ...(at === 0 && input.contents && { contents: input.contents }) };
     const plan = await readStartPlan(optionsOf(cluster, flags, folders), own).catch((error: unknown) => {
-      if (!isError<UnusableConfigError>(error, 'UnusableConfigError')) throw error;
+      if (!(error instanceof UnusableConfigError)) throw error;
       const services = cluster.brokers.map(({ service }) => service).join(', ');
       throw new UnusableConfigError(
         error.problems.map(({ name, message }) => ({ name, message: `${services}: ${message}` })),

@@ -1,4 +1,4 @@
-/** Loaded on first use, as a separate bundle: other modules import only its types. */
+/** Loaded on first use: other modules import only its types. */
 export type { ShareContext } from './fetch/share-request.ts';
 export type { AskGroup } from './group-state.ts';
 export type { GroupSettings, OffsetReset } from './settings.ts';

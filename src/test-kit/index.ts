@@ -24,8 +24,6 @@ export * from './api/index.ts';
 /** @internal For the command. */
 export { startControlled, startHunted } from './control/controlled.ts';
 /** @internal For the command. */
-export { readAllContents } from '../tools/contents/index.ts';
-/** @internal For the command. */
 export { FINDING_KINDS } from '../observing/index.ts';
 /** @internal For the command. */
 export { readRecording, transcript } from './recording/recording-files.ts';

@@ -1,4 +1,4 @@
-/** In the built command, the console and the broker are separate bundles that use the same compression libraries. */
+/** In the built command, the console and the broker use the same compression libraries. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, test } from '@jest/globals';
 import { batchesOf, prepareCompression, recordsOf } from '../../src/wire/records/index.ts';

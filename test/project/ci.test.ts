@@ -113,8 +113,7 @@ describe('the test files', () => {
       new Set(paths.filter((path) => path.startsWith('src/')).map((path) => moduleOf(path.slice('src/'.length))));
     expect([...quick, ...slow].sort()).toEqual(all);
     expect(slow).toContain('test/simulations/cluster/chaos.slow.test.ts');
-    // The quick tests of `cli` are in test/commands.
-    expect(modulesOf(quick).add('cli')).toEqual(modulesOf(all));
+    expect(modulesOf(quick)).toEqual(modulesOf(all));
   });
 
   test.each(['.ci/run', '.github/workflows/ci.yml'])('run in %s, the quick ones first', (path) => {

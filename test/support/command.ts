@@ -1,6 +1,6 @@
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
+import { copyFileSync, cpSync, existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -31,6 +31,7 @@ function makeBuild(build: string, changedMs: number): void {
   // A copy, because `npm run build` can replace dist/ during the tests.
   if (builtMs > changedMs) cpSync(join(root, 'dist'), fresh, { recursive: true });
   else execFileSync(process.execPath, ['--input-type=module', '--eval', script, fresh], { cwd: root });
+  copyFileSync(join(root, 'package.json'), join(builds, 'package.json'));
   try {
     renameSync(fresh, build);
   } catch {

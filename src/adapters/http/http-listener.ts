@@ -6,7 +6,6 @@ import {
   listen,
   NEAR_FILE_LIMIT,
   nextTurn,
-  nodeHttp,
   systemClock,
   type Clock,
   type KeptPorts,
@@ -236,7 +235,7 @@ export class HttpListener {
 
   async #load(): Promise<(socket: Socket) => void> {
     const { load, listener, security, timeoutMs, keepsAlive, hasPages } = this.#options;
-    const { createServer: createHttpServer } = await inOwnTurn(nodeHttp);
+    const { createServer: createHttpServer } = await inOwnTurn(() => process.getBuiltinModule('node:http'));
     const handle = await inOwnTurn(load);
     const respond = 'plain' in handle ? this.#plainResponder(handle.plain) : await this.#fetchResponder(handle);
     const rules: BrowserRules = {

@@ -147,7 +147,7 @@ function compileRe2({ re2, size }: Translation): RE2JS | undefined {
     return RE2JS.compile(re2);
   } catch (error) {
     // RE2 allows at most 1,000 repetitions.
-    if (Error.isError(error) && error.name === 'RE2JSSyntaxException') return undefined;
+    if (error instanceof loadRe2().RE2JSSyntaxException) return undefined;
     throw error;
   }
 }

@@ -1,5 +1,5 @@
 import { join, resolve } from 'node:path';
-import { counted, isError, messageOf, shellWord } from '../../base/index.ts';
+import { counted, InvariantError, messageOf, shellWord } from '../../base/index.ts';
 import { flagsForCopy, guardCopy } from '../../broker/index.ts';
 import { asValue, describeUsers, isKafkaError, type Client } from '../../client/index.ts';
 import { securityProtocols, type Properties } from '../../config/index.ts';
@@ -195,7 +195,12 @@ async function copy(run: Run, earlier: Passes | undefined): Promise<Passes | und
   try {
     cloned = await executeClone(source.client, plan, folder, environment, pass);
   } catch (error) {
-    if (!(folder.isMarkedUnfinished || folder.isFinished) || isError(error, 'InvariantError', 'TypeError')) throw error;
+    if (
+      !(folder.isMarkedUnfinished || folder.isFinished) ||
+      error instanceof InvariantError ||
+      (Error.isError(error) && error.name === 'TypeError')
+    )
+      throw error;
     session.progress.clear();
     const state = folder.isFinished
       ? 'is as the last complete run has left it, and a broker can start from it. The same command tries again'

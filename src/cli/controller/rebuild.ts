@@ -1,5 +1,5 @@
-import { diskFileSystem as fs, isError, isFileError, isoTime, systemClock, systemRandom } from '../../base/index.ts';
-import { hasCandidateFolder } from '../../metadata/index.ts';
+import { diskFileSystem as fs, isFileError, isoTime, systemClock, systemRandom } from '../../base/index.ts';
+import { hasCandidateFolder, MetadataLogError } from '../../metadata/index.ts';
 import {
   executeRebuild,
   planRebuild,
@@ -7,7 +7,7 @@ import {
   type RebuildOptions,
   type RebuildPlan,
 } from '../../metadata/rebuild/index.ts';
-import { identityOf } from '../../storage/index.ts';
+import { identityOf, LogDirectoryError } from '../../storage/index.ts';
 import { CONTROLLER_ID, nodeFoldersIn, printError } from '../../launch/index.ts';
 
 const EXIT = { failed: 1, misused: 2 } as const;
@@ -33,7 +33,7 @@ export function rebuild(folder: string, options: RebuildCommandOptions): void {
   } catch (error) {
     if (isFileError(error) && error.code === 'ELOCKED')
       return fail(new Error(`${error.path} is in use: stop the controller first`), EXIT.failed);
-    if (!(isFileError(error) || isError(error, 'MetadataLogError', 'LogDirectoryError'))) throw error;
+    if (!(isFileError(error) || error instanceof MetadataLogError || error instanceof LogDirectoryError)) throw error;
     fail(error, EXIT.failed);
   }
 }

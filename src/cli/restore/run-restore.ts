@@ -1,7 +1,7 @@
 import {
   diskFileSystem as fs,
+  FileError,
   holdProcess,
-  isError,
   makeDataFolder,
   systemClock as clock,
   systemRandom as random,
@@ -31,7 +31,7 @@ import {
   refuseRemoteStorage,
   type StartOptions,
 } from '../../launch/index.ts';
-import { diskNameProblem, EMPTY_FOLDER_NAMES, UNFINISHED_RESTORE } from '../../storage/index.ts';
+import { diskNameProblem, EMPTY_FOLDER_NAMES, LogDirectoryError, UNFINISHED_RESTORE } from '../../storage/index.ts';
 
 const EXIT = { failed: 1, misused: 2 } as const;
 
@@ -64,9 +64,15 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
     );
     await holdProcess(restore(remote, options, target)).finally(() => remote.close());
   } catch (error) {
-    if (!isError(error, 'UnusableConfigError', 'RestoreError', 'LogDirectoryError', 'FileError')) throw error;
+    if (!(
+      error instanceof UnusableConfigError ||
+      error instanceof RestoreError ||
+      error instanceof LogDirectoryError ||
+      error instanceof FileError
+    ))
+      throw error;
     printError(error);
-    process.exitCode = isError(error, 'UnusableConfigError') ? EXIT.misused : EXIT.failed;
+    process.exitCode = error instanceof UnusableConfigError ? EXIT.misused : EXIT.failed;
   }
 }
 

@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/index.ts';
 import type { Infer, Input, Message, MessagePair } from '../../wire/index.ts';
 import {
   DescribeConfigs,
@@ -141,7 +140,7 @@ function toOwners<T extends ConfigResource, Q extends Message, P extends Message
   bodyOf: (share: readonly T[]) => Input<Q>,
   options: CallOptions & GuardOptions,
 ): Promise<Infer<P>[]> {
-  const shares = groupBy(resources, ({ type, name }) =>
+  const shares = Map.groupBy(resources, ({ type, name }) =>
     type.startsWith('broker') && /^\d+$/.test(name) ? Number(name) : undefined,
   );
   return Promise.all(

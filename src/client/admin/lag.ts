@@ -1,5 +1,5 @@
 /** What each group has not read: the one account for commands and console. */
-import { extended, mapInSlices } from '../../base/index.ts';
+import { mapInSlices } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { CallOptions, Client } from '../client.ts';
 import type { OffsetRange } from '../consumer/fetched-records.ts';
@@ -219,7 +219,8 @@ function partitionLag(
   const start = error ? undefined : first?.start;
   const from = Math.max(committed?.offset ?? first?.offset ?? 0, start ?? 0);
   const waiting = error ? 0 : Math.min(Math.max(0, (end ?? 0) - from), share?.lag ?? Infinity);
-  return extended(progress, {
+  return {
+    ...progress,
     start,
     end,
     lag: committed === undefined || error ? undefined : waiting,
@@ -230,7 +231,7 @@ function partitionLag(
     silent: departures.find((each) => first?.signs?.(each, hasJustLeft(each) ? undefined : 'silent').length),
     unread: waiting === 0 ? NO_RECORDS : { records: waiting, aborted: 0, isExact: false },
     error,
-  });
+  };
 }
 
 /** The first offset of the log that the group has not committed. */
@@ -293,7 +294,7 @@ function progressOf(
   for (const member of members)
     for (const each of member.assignment) {
       const name = partitionName(each);
-      all.set(name, extended(each, { member, committed: all.get(name)?.committed }));
+      all.set(name, { ...each, member, committed: all.get(name)?.committed });
     }
   for (const { topic, partition } of partitions) {
     const unbegun = { topic, partition, member: undefined, committed: undefined };

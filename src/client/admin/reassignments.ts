@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import {
   AlterPartitionReassignments,
@@ -102,8 +101,8 @@ export async function moveReplicas(
   client: Client,
   moves: readonly ReplicaDirectory[],
 ): Promise<(ReplicaDirectory & Outcome)[]> {
-  const ofBrokers = [...groupBy(moves, ({ nodeId }) => nodeId)].map(async ([nodeId, share]) => {
-    const dirs = [...groupBy(share, ({ path }) => path)].map(([path, all]) => ({
+  const ofBrokers = [...Map.groupBy(moves, ({ nodeId }) => nodeId)].map(async ([nodeId, share]) => {
+    const dirs = [...Map.groupBy(share, ({ path }) => path)].map(([path, all]) => ({
       path,
       topics: byTopic(all, ({ partition }) => partition),
     }));

@@ -1,5 +1,5 @@
 /** Counts records by reading them. The distance between two offsets also has transaction markers and the gaps of compaction. */
-import { counted, groupBy } from '../../base/index.ts';
+import { counted } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { Client } from '../client.ts';
 import type { ConsumedRecord, OffsetRange } from '../consumer/fetched-records.ts';
@@ -153,7 +153,7 @@ export class RecordCounter {
       for (const tally of shares.get(partitionName(position)) ?? []) tally.next = Math.max(tally.next, position.offset);
     if (!isKafkaError(error)) return;
     // An error ends a reader, and rights are those of a topic.
-    const topics = groupBy(tallies.filter(isOpen), ({ range }) => range.topic);
+    const topics = Map.groupBy(tallies.filter(isOpen), ({ range }) => range.topic);
     for (const [topic, open] of topics)
       if (topics.size > 1) await this.#read(open, budget, onRecords);
       else {
@@ -166,7 +166,7 @@ export class RecordCounter {
 
 const isOpen = ({ next, range }: Tally): boolean => next < range.end;
 const byName = (tallies: readonly Tally[]): Map<string, Tally[]> =>
-  groupBy(tallies, ({ range }) => partitionName(range));
+  Map.groupBy(tallies, ({ range }) => partitionName(range));
 
 /** The range that covers what is left of those of one partition. */
 const spanOf = (share: readonly Tally[]): OffsetRange => ({

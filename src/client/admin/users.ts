@@ -1,4 +1,4 @@
-import { mapInSlices, nodeCrypto, type Random } from '../../base/index.ts';
+import { mapInSlices, type Random } from '../../base/index.ts';
 import { AlterUserScramCredentials, DescribeUserScramCredentials } from '../../wire/messages/index.ts';
 import type { Client } from '../client.ts';
 import { allSucceeded, asValue, checked, errorIn, isKafkaError, type Outcome } from '../kafka-error.ts';
@@ -143,5 +143,5 @@ export function saltedPasswordOf(
 ): Buffer {
   const { hash, keyBytes } = MECHANISMS[mechanism];
   const rounds = iterations >= MIN_ITERATIONS && iterations <= MAX_ITERATIONS ? iterations : 1;
-  return nodeCrypto().pbkdf2Sync(password, salt, rounds, keyBytes, hash);
+  return process.getBuiltinModule('node:crypto').pbkdf2Sync(password, salt, rounds, keyBytes, hash);
 }

@@ -1,4 +1,4 @@
-import { groupBy, ZERO_UUID } from '../../base/index.ts';
+import { ZERO_UUID } from '../../base/index.ts';
 import { Fetch } from '../../wire/messages/index.ts';
 import { isolationLevel, type Isolation } from '../admin/log-offsets.ts';
 import { checked } from '../kafka-error.ts';
@@ -35,7 +35,7 @@ export async function fetchRanges(
   const names = new Map(ranges.map(({ topicId = ZERO_UUID, topic }) => [topicId, topic]));
   const maxVersion = names.has(ZERO_UUID) ? LAST_VERSION_WITH_NAMES : Infinity;
   const body = (version: number) => {
-    const topics = [...groupBy(ranges, ({ topic }) => topic)].map(([topic, all]) => ({
+    const topics = [...Map.groupBy(ranges, ({ topic }) => topic)].map(([topic, all]) => ({
       topic,
       topicId: all[0]?.topicId ?? ZERO_UUID,
       partitions: all.map(({ partition, offset, leaderEpoch = -1 }) => ({

@@ -1,4 +1,4 @@
-import { groupBy, Queue } from '../../base/index.ts';
+import { Queue } from '../../base/index.ts';
 import { isRetriable } from '../../wire/index.ts';
 import type { CallOptions, Client } from '../client.ts';
 import { isKafkaError, type KafkaError } from '../kafka-error.ts';
@@ -145,7 +145,7 @@ export class Reader {
 
   #startFetches(): void {
     const idle = [...this.#unfinished].filter(({ isBusy }) => !isBusy);
-    for (const [leader, cursors] of groupBy(idle, (cursor) => this.#client.knownLeader(cursor))) {
+    for (const [leader, cursors] of Map.groupBy(idle, (cursor) => this.#client.knownLeader(cursor))) {
       if (this.#busyLeaders.has(leader)) continue;
       for (const cursor of cursors) cursor.isBusy = true;
       this.#fetchFrom(leader, cursors).catch((error: Error) => {

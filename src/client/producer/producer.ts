@@ -1,4 +1,4 @@
-import { assert, forEachInSlices, groupBy, type Timer } from '../../base/index.ts';
+import { assert, forEachInSlices, type Timer } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { RecordHeader, RecordInput } from '../../wire/records/index.ts';
 import type { Client } from '../client.ts';
@@ -284,11 +284,11 @@ export class Producer {
     this.#linger = undefined;
     this.#isSendDue = false;
     for (const queue of this.#ready) queue.isSending = queue.first.isSealed = true;
-    const byLeader = groupBy(this.#ready, (queue) => this.#client.knownLeader(queue));
+    const byLeader = Map.groupBy(this.#ready, (queue) => this.#client.knownLeader(queue));
     this.#ready.clear();
     for (const queues of byLeader.values()) {
       let bytes = 0;
-      const requests = groupBy(queues, ({ first }) => Math.floor((bytes += first.builder.bytes) / REQUEST_BYTES));
+      const requests = Map.groupBy(queues, ({ first }) => Math.floor((bytes += first.builder.bytes) / REQUEST_BYTES));
       for (const request of requests.values())
         void this.#sender.send(request, (queue, result) => this.#settle(queue, result));
     }

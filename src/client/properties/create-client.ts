@@ -1,4 +1,4 @@
-import { isError, parseAddress, type Clock, type Random } from '../../base/index.ts';
+import { parseAddress, type Clock, type Random } from '../../base/index.ts';
 import type { Properties } from '../../config/index.ts';
 import { connectTcp, type Address, type Connect } from '../../adapters/network/index.ts';
 import { checkingAdvertised } from '../advertised-addresses.ts';
@@ -80,6 +80,6 @@ export async function connectOf(
       login: protocol.startsWith('SASL') ? login() : undefined,
     });
   } catch (error) {
-    throw isError(error, 'SecuritySettingsError') ? new ClientPropertiesError(error.message) : error;
+    throw error instanceof authentication.SecuritySettingsError ? new ClientPropertiesError(error.message) : error;
   }
 }

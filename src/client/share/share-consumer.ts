@@ -1,4 +1,4 @@
-import { groupBy, randomUuid, type Random, type Clock } from '../../base/index.ts';
+import { randomUuid, type Random, type Clock } from '../../base/index.ts';
 import { ErrorCode, isRetriable } from '../../wire/index.ts';
 import { ShareGroupHeartbeat } from '../../wire/messages/index.ts';
 import type { Client } from '../client.ts';
@@ -135,7 +135,7 @@ export class ShareConsumer {
 
   /** A broker without an assigned partition gets one more request, which carries its acknowledgements and ends its session. */
   #startFetches(): void {
-    const byLeader = groupBy(this.#assigned, (each) => this.#client.knownLeader(each));
+    const byLeader = Map.groupBy(this.#assigned, (each) => this.#client.knownLeader(each));
     for (const nodeId of new Set([...byLeader.keys(), ...this.#sessions.keys()]))
       if (!this.#fetches.has(nodeId))
         this.#fetches.set(nodeId, this.#fetchFrom(nodeId, byLeader.get(nodeId) ?? []).catch(this.#fail));

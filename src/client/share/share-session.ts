@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/index.ts';
 import { ShareAcknowledge, ShareFetch, type ShareFetchResponse } from '../../wire/messages/index.ts';
 import type { Client } from '../client.ts';
 import type { IncidentOptions } from '../incident.ts';
@@ -75,7 +74,7 @@ export class ShareSession {
       maxRecords,
       batchSize: maxRecords,
       topics: topicsOf(partitions, acknowledgements),
-      forgottenTopicsData: [...groupBy(forgotten, ({ topicId }) => topicId)].map(([topicId, all]) => ({
+      forgottenTopicsData: [...Map.groupBy(forgotten, ({ topicId }) => topicId)].map(([topicId, all]) => ({
         topicId,
         partitions: all.map(({ partition }) => partition),
       })),
@@ -122,9 +121,9 @@ export class ShareSession {
 }
 
 function topicsOf(partitions: readonly SharePartition[], acknowledgements: readonly Acknowledgement[]) {
-  const batches = groupBy(acknowledgements, keyOf);
+  const batches = Map.groupBy(acknowledgements, keyOf);
   const all = new Map([...partitions, ...acknowledgements].map((each) => [keyOf(each), each]));
-  return [...groupBy(all.values(), ({ topicId }) => topicId)].map(([topicId, own]) => ({
+  return [...Map.groupBy(all.values(), ({ topicId }) => topicId)].map(([topicId, own]) => ({
     topicId,
     partitions: own.map((each) => ({
       partitionIndex: each.partition,

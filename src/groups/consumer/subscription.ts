@@ -1,5 +1,4 @@
-import { isError } from '../../base/index.ts';
-import { decodeMessage } from '../../wire/index.ts';
+import { decodeMessage, WireError } from '../../wire/index.ts';
 import { ConsumerProtocolSubscription } from '../../wire/messages/index.ts';
 
 /** The protocol type of consumers, the only one whose metadata the coordinator decodes. */
@@ -14,7 +13,7 @@ export function subscribedTopics(metadata: Buffer): readonly string[] | undefine
   try {
     return decodeMessage(ConsumerProtocolSubscription, 0, metadata, 2).topics;
   } catch (error) {
-    if (isError(error, 'WireError')) return undefined;
+    if (error instanceof WireError) return undefined;
     throw error;
   }
 }

@@ -1,7 +1,5 @@
 /** Regular expressions over topic names, in RE2 syntax (KIP-848). RE2 matches in linear time for every expression. */
 import { createRequire } from 'node:module';
-import type { RE2JSSyntaxException } from 're2js';
-import { isError } from '../../base/index.ts';
 
 type Re2 = typeof import('re2js');
 
@@ -19,7 +17,7 @@ export function syntaxErrorOf(regex: string): string | undefined {
     re2().RE2JS.compile(regex);
     return undefined;
   } catch (error) {
-    if (!isError<RE2JSSyntaxException>(error, 'RE2JSSyntaxException')) throw error;
+    if (!(error instanceof re2().RE2JSSyntaxException)) throw error;
     return error.getDescription();
   }
 }

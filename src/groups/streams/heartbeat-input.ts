@@ -1,5 +1,4 @@
 /** Validates a heartbeat against its group and works out what it changes, without changing anything. */
-import { isError } from '../../base/index.ts';
 import type { StreamsGroupHeartbeatRequest } from '../../wire/messages/index.ts';
 import type { GroupChange } from '../group-change.ts';
 import type { RequestContext } from '../group-requests.ts';
@@ -24,6 +23,7 @@ import { memoryOf, newMemory, type ReportedOffsets, type StreamsMemory } from '.
 import { memberRecord, streamsRecordFormat, type StreamsRecord } from './streams-records.ts';
 import { compareTexts } from './tasks.ts';
 import { hasDuplicates, requiredTopics, type Topology } from './topology.ts';
+import { WireError } from '../../wire/index.ts';
 
 type Request = StreamsGroupHeartbeatRequest;
 type Configured = NonNullable<StreamsMemory['configured']>;
@@ -78,7 +78,7 @@ function fits({ config }: Step, record: StreamsRecord): boolean {
     return OVERHEAD_BYTES + key.length + (value?.length ?? 0) <= config.maxRecordBytes;
   } catch (error) {
     // Decoding replaces each invalid byte by three bytes, so a string of a request can be too long for a record.
-    if (isError(error, 'WireError')) return false;
+    if (error instanceof WireError) return false;
     throw error;
   }
 }

@@ -1,5 +1,4 @@
 /** What one run has offered, stored, fetched and committed. Times are real time, `systemClock.elapsed`. */
-import { groupBy } from '../../base/index.ts';
 import { placeKey, type Commit, type Link, type Place, type SeenRequest } from '../../observing/index.ts';
 
 /** Stands for the topic of the lines of `--results`. No topic has a space in its name. */
@@ -146,7 +145,7 @@ export type History = { readonly [Name in keyof OpenHistory]: Unchangeable<OpenH
 /** The stored records that a consumer was sent. */
 export function readRecords({ stored, deliveries }: History): StoredRecord[] {
   const spans = new Map<string, { readonly from: number; readonly to: number }>();
-  for (const [key, moves] of groupBy(deliveries, placeKey))
+  for (const [key, moves] of Map.groupBy(deliveries, placeKey))
     spans.set(key, {
       from: moves.reduce((least, { from }) => Math.min(least, from), Infinity),
       to: moves.reduce((most, { to }) => Math.max(most, to), 0),

@@ -1,5 +1,4 @@
 /** The kinds of fault that a search has tried, and what it would take to try the others. */
-import { groupBy } from '../../base/index.ts';
 import { kindsFor, plansFrom, SEEDS_OF_ALL_KINDS } from '../faults/plans.ts';
 import type { HuntFlags, HuntOptions } from '../results/options.ts';
 import type { Baseline, Plan } from '../results/run.ts';
@@ -64,7 +63,7 @@ export function coverageOf(
       lines.push(`Not tried: ${name}${length}. It needs ${all}, or alone --only ${scenario.id} ${minutes(aloneMs)}.`);
   }
   if (unfinished.length > 0) lines.push(`Not tried, because no run with it was compared: ${unfinished.join(', ')}.`);
-  for (const [needs, lacking] of groupBy(open, ({ scenario }) => scenario.needs))
+  for (const [needs, lacking] of Map.groupBy(open, ({ scenario }) => scenario.needs))
     lines.push(`Not tried, for lack of ${needs}: ${lacking.map(({ name }) => name).join(', ')}.`);
   if (options.only !== undefined) lines.push('Not tried: the kinds that --only leaves out.');
   return lines;

@@ -1,5 +1,4 @@
 /** Follows the input of a result through a run: its deliveries, and the commit that has passed it. */
-import { groupBy } from '../../base/index.ts';
 import { placeKey, type Commit, type SeenRequest } from '../../observing/index.ts';
 import { stableName } from '../../test-kit/index.ts';
 import { isBad, readRecords, type History, type Move, type StoredRecord, type Written } from '../history/history.ts';
@@ -44,8 +43,8 @@ export function tracesOf(inputs: readonly StoredRecord[], { history, instances }
   const known = new Set([...second.history.callers.values()].map(({ clientId }) => clientId));
   const isOwn = ({ request: { client } }: { request: SeenRequest }): boolean =>
     clientIds.size === 0 || clientIds.has(stableName(client.id)) || !known.has(stableName(client.id));
-  const deliveries = groupBy(history.deliveries.filter(isOwn), placeKey);
-  const commits = groupBy(history.commits.filter(isOwn), placeKey);
+  const deliveries = Map.groupBy(history.deliveries.filter(isOwn), placeKey);
+  const commits = Map.groupBy(history.commits.filter(isOwn), placeKey);
   return inputs.map((input) => {
     const key = placeKey(input);
     const covers = ({ from, to }: Move): boolean => from <= input.offset && input.offset < to;

@@ -1,5 +1,5 @@
 /** What the calm runs have written, and how another run differs from that. */
-import { groupBy, occurrences } from '../../base/index.ts';
+import { occurrences } from '../../base/index.ts';
 import { placeKey } from '../../observing/index.ts';
 import { resembles } from '../../test-kit/index.ts';
 import { columnsOf, haveSameItems, incidentalColumns, stableColumns } from '../history/columns.ts';
@@ -47,7 +47,7 @@ type Identity = (record: StoredRecord) => string;
 export const OF_STREAMS = /-(changelog|repartition)$/;
 
 const byTopic = ({ stored, lines }: History): Map<string, StoredRecord[]> =>
-  groupBy([...stored, ...lines], ({ topicName }) => topicName);
+  Map.groupBy([...stored, ...lines], ({ topicName }) => topicName);
 
 const contentOf: Identity = ({ content }) => content;
 
@@ -183,7 +183,7 @@ export interface Reordering {
  */
 export function reorderings({ stored, offers, interruptions }: History): Reordering[] {
   const keyed = stored.filter(({ key }) => key !== null);
-  const lanes = groupBy(keyed, (record) => `${placeKey(record)} ${record.key}`);
+  const lanes = Map.groupBy(keyed, (record) => `${placeKey(record)} ${record.key}`);
   return [...lanes.values()].flatMap((lane) => {
     const counts = occurrences(lane.map(({ content }) => content));
     return lane.flatMap((late, at) => {

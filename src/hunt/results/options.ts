@@ -1,4 +1,3 @@
-import type { startHunted } from '../../test-kit/index.ts';
 import type { Dependency } from '../service/dependencies.ts';
 
 /** The flags of `ottla hunt`. */
@@ -36,8 +35,6 @@ export interface HuntOptions extends HuntFlags {
   readonly scenarioIds?: readonly string[];
   /** The command line that tries the saved faults. */
   readonly replay: string;
-  /** A parameter, so that the bundle of the hunt has no second copy of the broker. */
-  readonly startCluster: typeof startHunted;
 }
 
 /** What the steps of one hunt share. */

@@ -1,5 +1,5 @@
 /** Finds out whether an application stands still, and at which record. */
-import { groupBy, occurrences } from '../../base/index.ts';
+import { occurrences } from '../../base/index.ts';
 import { placeKey } from '../../observing/index.ts';
 import type { Application, History, Move, StoredRecord } from '../history/history.ts';
 
@@ -19,7 +19,7 @@ export function standstillIn(history: History, reader: Reader): readonly [Stored
   const { inputs, results } = amountsIn(history, reader);
   if (results >= inputs && !isLooping(history)) return undefined;
   const input = history.stored.filter(({ topicName }) => reads.has(topicName) && !writes.has(topicName));
-  for (const [key, records] of groupBy(input, placeKey)) {
+  for (const [key, records] of Map.groupBy(input, placeKey)) {
     const committed = history.commits.findLast((commit) => placeKey(commit) === key)?.offset;
     const delivery = history.deliveries.findLast((each) => placeKey(each) === key);
     // Many clients fetch in the background, so that only the commits show how far the work has come.
@@ -62,7 +62,7 @@ export function hasGoneOn({ deliveries, commits }: History, sinceMs: number): bo
   const isOpen = (delivery: Move): boolean => (ends.get(placeKey(delivery))?.offset ?? 0) < delivery.to;
   const open = deliveries.filter(isOpen);
   // A record that comes again is still being tried.
-  const openMs = Math.max(...[...groupBy(open, placeKey).values()].map((each) => latestAttempt(each).atMs));
+  const openMs = Math.max(...[...Map.groupBy(open, placeKey).values()].map((each) => latestAttempt(each).atMs));
   return open.length > 0 && deliveries.some((each) => !isOpen(each) && each.atMs > Math.max(openMs, sinceMs));
 }
 

@@ -1,5 +1,4 @@
 /** Relates results to the input by their words, also where one result stands for many records, as a total does. */
-import { groupBy } from '../../base/index.ts';
 import { columnsOf, isNumber, textOf, type Row } from '../history/columns.ts';
 import { isBad, RESULTS, type Application, type History, type StoredRecord, type Written } from '../history/history.ts';
 import { lastOfKeys, OF_STREAMS } from './comparing.ts';
@@ -29,7 +28,7 @@ export interface Group {
 export function groupFinder(inputs: readonly StoredRecord[]): (result: Written) => Group {
   const pairs = inputs.flatMap((input) => [...new Set(columnsOf(input))].map((word) => ({ word, input })));
   const owners = new Map(
-    [...groupBy(pairs, ({ word }) => word)].map(([word, each]) => [word, each.map(({ input }) => input)]),
+    [...Map.groupBy(pairs, ({ word }) => word)].map(([word, each]) => [word, each.map(({ input }) => input)]),
   );
   return (result) => {
     const row = columnsOf(result);

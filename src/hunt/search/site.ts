@@ -2,7 +2,7 @@
 import { messageOf, silentLogger, systemClock } from '../../base/index.ts';
 import { clientVariables } from '../../launch/index.ts';
 import { Report, type Archive, type StoredRecords } from '../../observing/index.ts';
-import type { Kit } from '../../test-kit/index.ts';
+import { startHunted, type Kit } from '../../test-kit/index.ts';
 import { registryOf } from '../../tools/target/index.ts';
 import type { ActiveFaults } from '../faults/active-faults.ts';
 import { REGISTRY } from '../faults/registry-outage.ts';
@@ -55,7 +55,7 @@ export async function openSite(
   const decoder = new Decoder(async () => registryOf((await starting).kit.nodes));
   let recorder: Recorder | undefined;
   let stored: StoredRecords | undefined;
-  const starting = options.startCluster(
+  const starting = startHunted(
     {
       config: { ...CLUSTER_CONFIG, ...Object.fromEntries(config) },
       // With an application, a fixed port is that of the relay.

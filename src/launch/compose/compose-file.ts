@@ -1,7 +1,7 @@
 /** Reads compose files with their variables, `include` and `extends` (Compose Specification). compat-tests/tools/compose compares it with Compose. */
 import { basename, dirname, join, resolve } from 'node:path';
 import type * as v from 'valibot';
-import { decodeTextFile, diskFileSystem, groupBy, isFileError, messageOf } from '../../base/index.ts';
+import { decodeTextFile, diskFileSystem, isFileError, messageOf } from '../../base/index.ts';
 import { parseYaml, type YamlDocument } from '../../adapters/yaml/index.ts';
 import { refuse, type Variables } from '../container/variables.ts';
 import { isAccessible } from '../plan/folders.ts';
@@ -210,7 +210,7 @@ function documentsIn(file: string, text: string): Document[] {
       ([name, service]) =>
         !name.startsWith('x-') && typeof service === 'object' && service !== null && 'image' in service,
     );
-    const clearedByService = groupBy(cleared, ([kind, name]) => (kind === 'services' ? name : undefined));
+    const clearedByService = Map.groupBy(cleared, ([kind, name]) => (kind === 'services' ? name : undefined));
     return { ...document, services: document.services ?? Object.fromEntries(atTop), cleared, clearedByService };
   });
 }

@@ -1,5 +1,5 @@
 /** `ottla compose-override`: a file for Compose that puts Ottla's image in the place of the Kafka of another. */
-import { groupBy, isLoopback } from '../../base/index.ts';
+import { isLoopback } from '../../base/index.ts';
 import { yamlText } from '../../adapters/yaml/index.ts';
 import { IMITATED_RELEASE, parseEndpoint, splitList, type Properties } from '../../config/index.ts';
 import { refuse, type Variables } from '../container/variables.ts';
@@ -88,7 +88,7 @@ export async function overrideFile(
       ).given,
     };
   });
-  const clusters = [...groupBy(members, (each) => clusterKey(each, members)).values()];
+  const clusters = [...Map.groupBy(members, (each) => clusterKey(each, members)).values()];
   const [firstCluster = refuse(files.join(', '), 'has no Kafka broker')] = clusters;
   const volumes: Record<string, object> = {};
 

@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { fc } from '../../../test/support/fast-check.ts';
-import { isError } from '../../base/index.ts';
 import type { Variables } from '../container/variables.ts';
 import type { StartOptions } from '../plan/start-options.ts';
 import { interpolate, readEnvFile } from './interpolation.ts';
 import { readCompose, type Composition } from './read-compose.ts';
+import { UnusableConfigError } from '../../broker/index.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'ottla-compose-'));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -94,7 +94,7 @@ describe('variables', () => {
         try {
           return typeof readEnvFile(`A=${words.join('')}`, scope(), '.env')['A'] === 'string';
         } catch (error) {
-          return isError(error, 'UnusableConfigError');
+          return error instanceof UnusableConfigError;
         }
       }),
     );

@@ -1,6 +1,5 @@
-/** Finds the Kafka of a compose file. The command loads this file as a bundle of its own. */
+/** Finds the Kafka of a compose file. */
 import { resolve } from 'node:path';
-import { groupBy, isError } from '../../base/index.ts';
 import { parseOrigin } from '../../adapters/http/index.ts';
 import { IMITATED_RELEASE, protocolsOf, splitList, type Properties } from '../../config/index.ts';
 import { STANDARD_AUTHORIZER } from '../../security/authorization/index.ts';
@@ -43,6 +42,7 @@ import { readRedpanda, type Redpanda } from './redpanda.ts';
 import { dataMount, initScriptsOf, readBroker, type ServiceBroker } from './service-broker.ts';
 import type { Trace } from './scripts/calls.ts';
 import { mountedText, type Service } from './service.ts';
+import { UnusableConfigError } from '../../broker/index.ts';
 
 export { nodeFolders } from './data-folders.ts';
 export { startServices } from './other-services.ts';
@@ -148,7 +148,7 @@ export async function readCompose(
         ...new Set(active.flatMap(({ problems }) => problems)),
       ].join('\n'),
     );
-  const groups = [...groupBy(brokers, (each) => clusterKey(each, brokers)).values()];
+  const groups = [...Map.groupBy(brokers, (each) => clusterKey(each, brokers)).values()];
   for (const { service, listeners, notes: ofBroker } of brokers)
     if (listeners.length === 0)
       refuse(`${service.name}:`, ['no listener can run', ...ofBroker, ...unsetNotes(service)].join('; '));
@@ -263,7 +263,7 @@ function readNodes(services: readonly Service[], options: StartOptions, environm
     try {
       return { ...readBroker(redpanda?.service ?? service, options, { ...ofAcls, ...own }, surroundings), redpanda };
     } catch (error) {
-      if (!isError(error, 'UnusableConfigError')) throw error;
+      if (!(error instanceof UnusableConfigError)) throw error;
       return refuse(`${service.name}:`, [error.message, ...unsetNotes(service)].join('; '));
     }
   });
@@ -337,7 +337,7 @@ function readCluster(
       configs: new Map([...ofRegistry, ...configs, [IMITATED_RELEASE, release]]),
     };
   });
-  for (const [id, same] of groupBy(brokers, ({ nodeId }) => nodeId))
+  for (const [id, same] of Map.groupBy(brokers, ({ nodeId }) => nodeId))
     if (same.length > 1) refuse(same.map(({ service }) => service).join(' and '), `have the same id, ${id}`);
   const describe: ComposeCluster['describe'] = (running, topics) => {
     const ports = ({ listeners, given }: Node, at: number): string[] =>

@@ -1,19 +1,13 @@
 /** A service after all files are merged: what its container gets. */
 import { join, posix } from 'node:path';
-import {
-  decodeLeniently,
-  diskFileSystem,
-  isError,
-  isFileError,
-  MAX_PORT,
-  writePrivateFiles,
-} from '../../base/index.ts';
+import { decodeLeniently, diskFileSystem, isFileError, MAX_PORT, writePrivateFiles } from '../../base/index.ts';
 import { refuse, type Variables } from '../container/variables.ts';
 import { isAccessible } from '../plan/folders.ts';
 import { temporaryFolder } from '../process/temporary-folder.ts';
 import { commandWords, type Definition, type Mount } from './definition.ts';
 import { readEnvFile, readRawEnvFile, type Scope } from './interpolation.ts';
 import type { Trace } from './scripts/calls.ts';
+import { UnusableConfigError } from '../../broker/index.ts';
 
 export interface PublishedPort {
   /** In the container. */
@@ -69,7 +63,7 @@ export function attempt<T>(problems: string[], read: () => T, fallback: T): T {
   try {
     return read();
   } catch (error) {
-    if (!isError(error, 'UnusableConfigError')) throw error;
+    if (!(error instanceof UnusableConfigError)) throw error;
     problems.push(error.message);
     return fallback;
   }

@@ -1,4 +1,4 @@
-import { isError, isLoopback, type Logger } from '../../base/index.ts';
+import { isLoopback, type Logger } from '../../base/index.ts';
 import { needsTls, openConsole, type ConsoleTarget, type OpenConsole } from '../../tools/console/index.ts';
 import type { HttpSecurity } from '../../adapters/http/index.ts';
 import { ListenError } from '../../server/index.ts';
@@ -70,7 +70,7 @@ export async function startConsole(
     const warnings = isOpen ? [`${who} can use the console without signing in`] : [];
     return { ...opened, lines: [...warnings, `The console is on ${opened.url}`] };
   } catch (error) {
-    if (!isError(error, 'ListenError') || (flags.consolePort ?? flags.consoleHost) !== undefined) throw error;
+    if (!(error instanceof ListenError) || (flags.consolePort ?? flags.consoleHost) !== undefined) throw error;
     logger.warn(`the broker runs without the console: ${error.message}`);
     return undefined;
   }

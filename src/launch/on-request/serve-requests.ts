@@ -10,7 +10,7 @@
  * - After 30 seconds without a response, the package kills the process.
  */
 import { inspect } from 'node:util';
-import { nodeCrypto, systemClock, systemRandom, within, type Timer } from '../../base/index.ts';
+import { systemClock, systemRandom, within, type Timer } from '../../base/index.ts';
 import { listenForLines, type LineConnection } from '../../adapters/network/index.ts';
 import { openLog } from '../process/open-log.ts';
 import { Stopping } from '../process/stopping.ts';
@@ -55,7 +55,11 @@ export async function serveRequests(services: Services): Promise<void> {
 /** A request is the token, followed by a JSON object. Undefined for anything else. */
 function parseRequest(line: string, token: string): StartRequest | undefined {
   const given = Buffer.from(line.slice(0, token.length));
-  if (given.length !== token.length || !nodeCrypto().timingSafeEqual(given, Buffer.from(token))) return undefined;
+  if (
+    given.length !== token.length ||
+    !process.getBuiltinModule('node:crypto').timingSafeEqual(given, Buffer.from(token))
+  )
+    return undefined;
   try {
     const { flags, variables, folder } = JSON.parse(line.slice(token.length)) as Record<string, unknown>;
     if (!isTextList(flags) || !isTextList(variables)) return undefined;

@@ -1,13 +1,5 @@
 import { inspect } from 'node:util';
-import {
-  printable,
-  isError,
-  isFileError,
-  isoTime,
-  timeOfDay,
-  type LogFields,
-  type LogLevel,
-} from '../../base/index.ts';
+import { printable, isFileError, isoTime, timeOfDay, type LogFields, type LogLevel } from '../../base/index.ts';
 import { adviceOn } from './print-error.ts';
 
 /** Formats a log message as a line with a line break. @param now in ms since the epoch */
@@ -20,7 +12,7 @@ export const jsonLine: LogLine = (level, message, fields, now) => {
   const line = { level: LEVEL_NUMBERS[level], time: isoTime(now), ...fields, msg: message };
   return `${JSON.stringify(line, (_name, value: unknown) => {
     if (typeof value === 'bigint') return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
-    return isError(value) ? errorFields(value) : value;
+    return Error.isError(value) ? errorFields(value) : value;
   })}\n`;
 };
 
@@ -51,9 +43,9 @@ export function textLine(withColours: boolean): LogLine {
   };
   return (level, message, fields, now) => {
     const shown = Object.entries(fields).filter(([, value]) => value !== undefined && value !== null);
-    const reasons = shown.flatMap(([, value]) => (isError(value) ? [`: ${explained(value)}`] : []));
-    const facts = shown.flatMap(([name, value]) => (isError(value) ? [] : [` ${name}=${plain(value)}`]));
-    const stacks = shown.flatMap(([, value]) => (isError(value) && isDefect(value) ? [stackOf(value)] : []));
+    const reasons = shown.flatMap(([, value]) => (Error.isError(value) ? [`: ${explained(value)}`] : []));
+    const facts = shown.flatMap(([name, value]) => (Error.isError(value) ? [] : [` ${name}=${plain(value)}`]));
+    const stacks = shown.flatMap(([, value]) => (Error.isError(value) && isDefect(value) ? [stackOf(value)] : []));
     const [label, colour] = LABELS[level];
     const time = paint('gray', timeOfDay(now));
     const line = `${time} ${paint(colour, label)}${printable(message + reasons.join(''))}${paint('gray', facts.join(''))}`;
@@ -82,7 +74,7 @@ function explained(error: Error): string {
 /** The messages of an error and its causes. The message of a FileError already contains its cause. */
 function messageOf(error: Error): string {
   const { message, cause } = error;
-  const isWhole = isFileError(error) || !isError(cause) || message.includes(cause.message);
+  const isWhole = isFileError(error) || !Error.isError(cause) || message.includes(cause.message);
   return isWhole ? message : `${message}: ${messageOf(cause)}`;
 }
 
@@ -98,5 +90,5 @@ const DEFECTS: ReadonlySet<string> = new Set([
 
 function isDefect(error: Error): boolean {
   if (!DEFECTS.has(error.name) || 'code' in error) return false;
-  return !isError(error.cause) || isDefect(error.cause);
+  return !Error.isError(error.cause) || isDefect(error.cause);
 }

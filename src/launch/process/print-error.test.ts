@@ -4,7 +4,6 @@ import { adviceOn, failureLines } from './print-error.ts';
 
 test.each<[string, Error]>([
   ['the file system', new FileError('EACCES', 'open', 'data')],
-  ['another bundle', Object.assign(new Error('open data: EACCES'), { name: 'FileError', code: 'EACCES' })],
   [
     'the file system, as the cause of another error',
     new Error('no data', { cause: new FileError('EACCES', 'open', 'data') }),

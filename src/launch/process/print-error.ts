@@ -1,4 +1,4 @@
-import { isError, isFileError } from '../../base/index.ts';
+import { isFileError } from '../../base/index.ts';
 
 /** Advice for errors of the file system, by Node's error code. */
 const ADVICE: Readonly<Record<string, string>> = {
@@ -20,7 +20,7 @@ const ADVICE: Readonly<Record<string, string>> = {
 /** Returns advice for a file system error; undefined if the error message is sufficient. */
 export function adviceOn(error: unknown): string | undefined {
   if (isFileError(error)) return ADVICE[error.code];
-  return isError(error) ? adviceOn(error.cause) : undefined;
+  return Error.isError(error) ? adviceOn(error.cause) : undefined;
 }
 
 /** The message of an error with advice, as the command prints it. */
@@ -38,7 +38,7 @@ const MAKING_ROOM =
   'that you can lose; then start, and delete that topic. Keep all other files, and the folders that begin with _';
 
 const isDiskFull = (error: unknown): boolean =>
-  isFileError(error) ? ['ENOSPC', 'EDQUOT'].includes(error.code) : isError(error) && isDiskFull(error.cause);
+  isFileError(error) ? ['ENOSPC', 'EDQUOT'].includes(error.code) : Error.isError(error) && isDiskFull(error.cause);
 
 /** Like `errorLines`, for an error that ends a node or its start. */
 export const failureLines = (error: Error, before = ''): string =>
@@ -49,19 +49,20 @@ const EXIT = { failed: 1, misused: 2 } as const;
 
 export function exitWith(error: Error): never {
   process.stderr.write(failureLines(error));
-  process.exit(isError(error, 'UnusableConfigError') ? EXIT.misused : EXIT.failed);
+  process.exit(error.name === 'UnusableConfigError' ? EXIT.misused : EXIT.failed);
 }
 
+/** By name, because some belong to higher layers or to parts that load on first use. */
+const USER_ERRORS = [
+  'UnusableConfigError',
+  'LogDirectoryError',
+  'MetadataLogError',
+  'ListenError',
+  'ClusterStartError',
+  'FileError',
+  'ContentsError',
+  'ProjectError',
+];
+
 /** Whether the message is meant for the user. Other errors are defects. */
-export const isUserError = (error: unknown): error is Error =>
-  isError(
-    error,
-    'UnusableConfigError',
-    'LogDirectoryError',
-    'MetadataLogError',
-    'ListenError',
-    'ClusterStartError',
-    'FileError',
-    'ContentsError',
-    'ProjectError',
-  );
+export const isUserError = (error: unknown): error is Error => Error.isError(error) && USER_ERRORS.includes(error.name);

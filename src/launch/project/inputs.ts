@@ -1,6 +1,6 @@
 /** What a start depends on, so that a later call can say what differs. */
 import { join, resolve } from 'node:path';
-import { diskFileSystem, isFileError, nodeCrypto } from '../../base/index.ts';
+import { diskFileSystem, isFileError } from '../../base/index.ts';
 import { realPath } from '../../project/index.ts';
 import { isSecretConfig } from '../../config/index.ts';
 import type { Contents } from '../../tools/target/index.ts';
@@ -21,7 +21,7 @@ const WITH_PATHS = /^--(compose|contents|properties|faults|data-dir|from|secure)
 const WITH_SECRETS = /^--(control-token|console-connect|remote-storage)$/;
 
 const digestOf = (content: string | Buffer): string =>
-  DIGEST + nodeCrypto().createHash('sha256').update(content).digest('hex');
+  DIGEST + process.getBuiltinModule('node:crypto').createHash('sha256').update(content).digest('hex');
 
 function digestOfPath(path: string, levels: number): string {
   try {

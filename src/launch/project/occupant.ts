@@ -1,7 +1,7 @@
-import { isError, isInside, shellWord } from '../../base/index.ts';
+import { isInside, shellWord } from '../../base/index.ts';
 import { realPath, runningProjects, servicesOf, type ProjectService } from '../../project/index.ts';
-import type { ListenError } from '../../server/index.ts';
-import type { LogDirectoryError } from '../../storage/index.ts';
+import { ListenError } from '../../server/index.ts';
+import { LogDirectoryError } from '../../storage/index.ts';
 
 const portsOf = (service: ProjectService): number[] => [
   ...[...service.listeners, ...service.registries].map(({ port }) => port),
@@ -10,8 +10,8 @@ const portsOf = (service: ProjectService): number[] => [
 
 /** Adds the project that has the port or the data folder to the error of a start. */
 export async function withOccupant(error: Error, isComposed: boolean): Promise<Error> {
-  const port = isError<ListenError>(error, 'ListenError') && error.code === 'EADDRINUSE' ? error.port : undefined;
-  const folder = isError<LogDirectoryError>(error, 'LogDirectoryError') && /in use/.test(error.message) && error.path;
+  const port = error instanceof ListenError && error.code === 'EADDRINUSE' ? error.port : undefined;
+  const folder = error instanceof LogDirectoryError && /in use/.test(error.message) && error.path;
   if (port === undefined && !folder) return error;
   const [occupant] = await runningProjects(process.env, ({ isReady, service, dataFolders }) =>
     folder

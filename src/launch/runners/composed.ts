@@ -1,6 +1,6 @@
 /** Runs the clusters of a compose file in the test kit, so that they need none of the file's links between containers. */
-import { isError, systemClock } from '../../base/index.ts';
-import { watchFolder } from '../../broker/index.ts';
+import { systemClock } from '../../base/index.ts';
+import { UnusableConfigError, watchFolder } from '../../broker/index.ts';
 import type { InitTarget } from '../compose/init-containers.ts';
 import type { ComposeCluster } from '../compose/read-compose.ts';
 import { refuse } from '../container/variables.ts';
@@ -59,7 +59,7 @@ async function startClusters(
       all.unshift(await startNodes(others[at - 1] ?? plan, host, (target) => fill(target, cluster)));
     } catch (error) {
       await close();
-      if (at === 0 || !isError(error, 'UnusableConfigError')) throw error;
+      if (at === 0 || !(error instanceof UnusableConfigError)) throw error;
       refuse(`${cluster.brokers.map(({ service }) => service).join(', ')}:`, error.message);
     }
   const [first, ...further] = all as [RunningBrokers, ...RunningBrokers[]];

@@ -18,7 +18,7 @@ import { fenceEarlierBrokers, updateMinIsr } from './cluster-controller.ts';
 import { writeSecretsFile } from './secrets-file.ts';
 
 /** A broker of a new cluster ended before clients could connect. The broker itself prints the reason. */
-class ClusterStartError extends Error {
+export class ClusterStartError extends Error {
   override name = 'ClusterStartError';
 }
 

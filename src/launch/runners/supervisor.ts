@@ -3,6 +3,7 @@ import type { ChildProcess } from 'node:child_process';
 import { within, type Clock } from '../../base/index.ts';
 import type { Broker, BrokerActivity } from '../../broker/index.ts';
 import type { LocalBroker } from '../../client/index.ts';
+import { WireError } from '../../wire/index.ts';
 import { apis, type Api } from '../../wire/messages/index.ts';
 
 /** Environment variable with the node id, set only for the brokers of `ottla start --brokers`. */
@@ -37,7 +38,8 @@ export function childBroker(child: ChildProcess, nodeId: number, clock: Clock): 
       const id = ++lastId;
       const settle = (message: ResultMessage): void => {
         waiting.delete(id);
-        if ('error' in message) failed(Object.assign(new Error(), message.error));
+        if ('error' in message)
+          failed(new (message.error.name === 'WireError' ? WireError : Error)(message.error.message));
         else answered(message.result as T);
       };
       waiting.set(id, settle);

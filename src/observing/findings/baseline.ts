@@ -1,6 +1,6 @@
 /** The file of `--findings-baseline`: the findings that a team has accepted, by kind, client and topic. */
 import * as v from 'valibot';
-import { diskFileSystem, groupBy, messageOf, writeReport } from '../../base/index.ts';
+import { diskFileSystem, messageOf, writeReport } from '../../base/index.ts';
 import { UnusableConfigError } from '../../broker/index.ts';
 import { check, closedObject, listOf, readFile, readJson, text } from '../../services/input/index.ts';
 import type { Finding } from '../api/index.ts';
@@ -103,7 +103,7 @@ export function updateBaseline(path: string, baseline: Baseline, findings: reado
     return [{ kind, client: widened(clientPattern(client.id), goneClients), topics }];
   });
   const keyOf = ({ kind, of, client, topics }: Entry): string => JSON.stringify([kind, of, client, topics && []]);
-  const accepted = [...groupBy([...baseline, ...added], keyOf)]
+  const accepted = [...Map.groupBy([...baseline, ...added], keyOf)]
     .sort(([one], [other]) => (one < other ? -1 : 1))
     .map(([, all]): Entry => {
       const names = [...new Set(all.flatMap(({ topics = [] }) => topics))];

@@ -1,5 +1,5 @@
 /** Findings as text, for failed tests and for the command line. */
-import { counted, groupBy } from '../../base/index.ts';
+import { counted } from '../../base/index.ts';
 import type { Finding, FindingKind } from '../api/index.ts';
 import { FINDING_KINDS } from './kinds.ts';
 import { mistakesOf, type Mistake } from './mistakes.ts';
@@ -49,7 +49,7 @@ function rankOf({ severity, kind }: Finding): number {
  */
 export function summariseFindings(findings: readonly Finding[], howToSeeAll: string): string {
   const mistakes = mistakesOf(findings);
-  const byKind = groupBy(
+  const byKind = Map.groupBy(
     mistakes.toSorted((one, other) => rankOf(one) - rankOf(other)),
     ({ kind }) => kind,
   );

@@ -1,6 +1,5 @@
 /** `key-in-several-partitions`. */
 import { isUtf8 } from 'node:buffer';
-import { nodeCrypto } from '../../base/index.ts';
 import { partitionOfKey } from '../../client/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
 import { FIXES } from './fixes.ts';
@@ -43,7 +42,7 @@ export class Keys {
       if (key === null || key.length === 0) continue;
       const id =
         key.length > MAX_KEY_BYTES
-          ? nodeCrypto().createHash('sha1').update(key).digest('binary')
+          ? process.getBuiltinModule('node:crypto').createHash('sha1').update(key).digest('binary')
           : key.toString('latin1');
       const first = places.get(id);
       if (first === undefined) {

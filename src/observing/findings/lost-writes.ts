@@ -2,7 +2,7 @@
  * `lost-write`. A batch is open if the broker has refused it for a moment, or has taken it for the retry of another one. It is closed
  * when any client sends its records again, or when its topic has them.
  */
-import { counted, groupBy } from '../../base/index.ts';
+import { counted } from '../../base/index.ts';
 import { ErrorCode, errorName, isRetriable } from '../../wire/index.ts';
 import { Produce, type ProduceRequest } from '../../wire/messages/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
@@ -121,12 +121,12 @@ export class LostWrites implements Check {
 
   *#findings(isSelected: (batch: OpenBatch) => boolean): Generator<Observed> {
     const final = [...this.#open].filter(([, batch]) => isSelected(batch) && this.#isFinal(batch));
-    for (const entries of groupBy(final, ([, batch]) => placeKey(batch)).values()) {
+    for (const entries of Map.groupBy(final, ([, batch]) => placeKey(batch)).values()) {
       const [[, first]] = entries as [[string, OpenBatch]];
       const found = storedOf(this.#context.stored, first, new Set(entries.map(([content]) => content)));
       for (const content of found ?? []) this.#open.delete(content);
       const lost = entries.filter(([content]) => found?.has(content) === false);
-      for (const [batch, { length }] of groupBy(lost, ([, each]) => each)) yield findingOf(batch, length);
+      for (const [batch, { length }] of Map.groupBy(lost, ([, each]) => each)) yield findingOf(batch, length);
     }
   }
 }

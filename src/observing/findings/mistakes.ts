@@ -1,5 +1,4 @@
 /** One mistake of one client causes a finding for each topic, group and test. Reports and baselines count it once. */
-import { groupBy } from '../../base/index.ts';
 import { stableName } from '../traffic/varying-names.ts';
 import type { TestFinding } from './report.ts';
 
@@ -24,7 +23,7 @@ export const namePattern = (name: string): string =>
 export const clientPattern = (id: string): string => namePattern(id.replace(/-\d+$/, '-*'));
 
 export function mistakesOf(findings: readonly TestFinding[]): Mistake[] {
-  const equal = groupBy(findings, ({ kind, severity, client, message, fix }) =>
+  const equal = Map.groupBy(findings, ({ kind, severity, client, message, fix }) =>
     JSON.stringify([kind, severity, fix, client === null ? message : [clientPattern(client.id), client.library]]),
   );
   return [...equal.values()].map((all) => {

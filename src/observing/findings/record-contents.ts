@@ -1,12 +1,12 @@
 /** Recognizes a record that is sent again. Only key and value count, because a retry can have a new timestamp and new headers. */
-import { nodeCrypto } from '../../base/index.ts';
 import type { RecordBatch, RecordCursor } from '../../wire/records/index.ts';
 import { cursorOf, dataBatches, isAborted, type Place, type StoredRecords } from '../traffic/stored-records.ts';
 
 const NOTHING = Buffer.alloc(0);
 
 export const contentOf = ({ key, value }: Pick<RecordCursor, 'key' | 'value'>): string =>
-  nodeCrypto()
+  process
+    .getBuiltinModule('node:crypto')
     .createHash('sha1')
     .update(`${key?.length} ${value?.length} `)
     .update(key ?? NOTHING)

@@ -4,7 +4,7 @@
  * sets new ones in a retry, and in all partitions, because it also chooses the partition again. An
  * idempotent batch is searched in those of all idempotent producers, because one that starts again can have a new client id.
  */
-import { counted, nodeCrypto, systemClock } from '../../base/index.ts';
+import { counted, systemClock } from '../../base/index.ts';
 import type { PartitionLog } from '../../storage/index.ts';
 import { ErrorCode, errorName } from '../../wire/index.ts';
 import { Produce, type ProduceRequest } from '../../wire/messages/index.ts';
@@ -318,7 +318,8 @@ function errorIn({ body, response }: Send, ofFault: unknown, stored: StoredRecor
   return undefined;
 }
 
-const hashOf = (bytes: Buffer): string => nodeCrypto().createHash('sha1').update(bytes).digest('base64');
+const hashOf = (bytes: Buffer): string =>
+  process.getBuiltinModule('node:crypto').createHash('sha1').update(bytes).digest('base64');
 const contentOf = ({ bytes, fieldsAt, end }: RecordCursor): string => hashOf(bytes.subarray(fieldsAt, end));
 
 function sentRecords(batch: RecordBatch): SentRecord[] {

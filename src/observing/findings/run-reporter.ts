@@ -1,5 +1,5 @@
 /** Writes the findings of a test's own broker for the surrounding `ottla run`. It writes them early, because the process may be killed. */
-import { diskFileSystem, isError, systemClock, systemRandom, type Timer } from '../../base/index.ts';
+import { diskFileSystem, systemClock, systemRandom, type Timer } from '../../base/index.ts';
 import type { TestBrokerReport } from '../../launch/index.ts';
 import type { Finding, FindingKind } from '../api/index.ts';
 import { withoutAllowed } from './kinds.ts';
@@ -145,7 +145,7 @@ export class RunReporter {
       diskFileSystem.replaceFile(this.#path, JSON.stringify(report));
     } catch (error) {
       // A broker can outlive its run, which has then removed the folder.
-      if (!isError(error) || (error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+      if (!Error.isError(error) || (error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
     }
   }
 }

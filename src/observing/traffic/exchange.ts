@@ -1,6 +1,5 @@
-import { isError } from '../../base/index.ts';
 import { ConnectionContext } from '../../server/index.ts';
-import { decodeMessage, Reader, readRequestHeader, type Infer, type Message } from '../../wire/index.ts';
+import { decodeMessage, Reader, readRequestHeader, WireError, type Infer, type Message } from '../../wire/index.ts';
 import { apis, type Api } from '../../wire/messages/index.ts';
 
 /** A request of a client. Its body is decoded on first use. */
@@ -40,7 +39,7 @@ export class Exchange {
     try {
       return new Exchange(frame, connection, api);
     } catch (error) {
-      if (isError(error, 'WireError')) return undefined;
+      if (error instanceof WireError) return undefined;
       throw error;
     }
   }
@@ -53,7 +52,7 @@ export class Exchange {
     try {
       return (this.#body = decodeMessage(this.api.request, this.version, this.frame, this.bodyAt));
     } catch (error) {
-      if (isError(error, 'WireError')) return undefined;
+      if (error instanceof WireError) return undefined;
       throw error;
     }
   }

@@ -12,7 +12,7 @@ export { tokenCredentials, type StoredToken } from './sasl/token-credentials.ts'
 export type { ScramCredentialSource, ScramName, ScramSecret, TokenSecret } from './sasl/scram.ts';
 export { SecuritySettingsError } from './security-settings-error.ts';
 export { clientOptions } from './tls/tls-client.ts';
-export { TlsAcceptor, type Secured } from './tls/tls-acceptor.ts';
+export { AbandonedHandshake, TlsAcceptor, type Secured } from './tls/tls-acceptor.ts';
 export { readClientTls, readTlsSettings, type TlsSettings } from './tls/tls-settings.ts';
 export { HttpSignIn } from './http/http-sign-in.ts';
 export { bearerLogin } from './outgoing/bearer-login.ts';

@@ -28,12 +28,12 @@ const KNOWN_STATES: ReadonlySet<string> = new Set(TRANSACTION_STATUSES);
 /** Undefined for an invalid expression. Loads the RE2 library on first use, to keep start times short. */
 async function matcherOf(pattern: string | null): Promise<((transactionalId: string) => boolean) | undefined> {
   if (pattern === null || pattern === '') return () => true;
-  const { RE2JS } = await import('re2js');
+  const { RE2JS, RE2JSSyntaxException } = await import('re2js');
   try {
     const compiled = RE2JS.compile(pattern);
     return (transactionalId) => compiled.matches(transactionalId);
   } catch (error) {
-    if (Error.isError(error) && error.name === 'RE2JSSyntaxException') return undefined;
+    if (error instanceof RE2JSSyntaxException) return undefined;
     throw error;
   }
 }

@@ -1,4 +1,4 @@
-/** The page `/metrics`. This module is bundled into a separate file: see scripts/bundles.mjs. */
+/** The page `/metrics`. */
 import { nextTurn } from '../../base/index.ts';
 import { brokerFamilies, topicFamilies } from './broker-families.ts';
 import { clusterFamilies } from './cluster-families.ts';

@@ -1,4 +1,4 @@
-/** The metrics of the process. This module is bundled into a separate file: see scripts/bundles.mjs. */
+/** The metrics of the process. */
 import { collectDefaultMetrics, Registry } from 'prom-client';
 
 /** Starts to measure. Each of the returned functions renders one metric, and none if it has no values. */

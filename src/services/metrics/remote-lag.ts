@@ -1,4 +1,4 @@
-/** Asks other brokers. This module is bundled into a separate file: see scripts/bundles.mjs. */
+/** Asks other brokers. */
 import { within, type Clock } from '../../base/index.ts';
 import {
   beginnings,

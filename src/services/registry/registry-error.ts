@@ -1,5 +1,3 @@
-import { isError } from '../../base/index.ts';
-
 /** An error of the REST API, with Confluent's code and message. The first three digits of the code are the HTTP status. */
 export class RegistryError extends Error {
   override name = 'RegistryError';
@@ -49,8 +47,8 @@ export const errors = {
 
 /** The error for the client; undefined if the cause is a fault of the registry. */
 export function asRegistryError(error: unknown): RegistryError | undefined {
-  if (isError<RegistryError>(error, 'RegistryError')) return error;
-  if (!isError(error, 'RangeError')) return undefined;
+  if (error instanceof RegistryError) return error;
+  if (!(Error.isError(error) && error.name === 'RangeError')) return undefined;
   // Parsers and comparisons are recursive: some thousand definitions that refer to each other in a chain exceed the stack.
   if (error.message.includes('call stack'))
     return errors.invalidSchema('Invalid schema: its definitions are nested too deeply');

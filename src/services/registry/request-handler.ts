@@ -1,4 +1,4 @@
-/** Handles the requests to the schema registry. This module is bundled into a separate file: see scripts/bundles.mjs. */
+/** Handles the requests to the schema registry. */
 import type { AuditLog, Clock, Logger, Random } from '../../base/index.ts';
 import { brokerTransport, Client, type BrokerAccess, type Transport } from '../../client/index.ts';
 import type { RequestHandler, SendHttpRequest } from '../../adapters/http/index.ts';

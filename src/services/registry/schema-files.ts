@@ -1,9 +1,12 @@
-/** Reads a schema file with the files that it imports. This module is bundled into a separate file: see scripts/bundles.mjs. */
+/** Reads a schema file with the files that it imports. */
 import { dirname, join, posix, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { decodeLeniently, decodeTextFile, isError, type FileSystem } from '../../base/index.ts';
+import { decodeLeniently, decodeTextFile, type FileSystem } from '../../base/index.ts';
 import { SCHEMA_TYPES } from './schemas/loading.ts';
 import { isProblem, type Outline, type SchemaType, type SchemaTypeName } from './schemas/schema-type.ts';
+import { AvroError } from './schemas/avro/parser.ts';
+import { JsonSyntaxError } from '../schema-json/index.ts';
+import { ProtoSyntaxError } from './schemas/protobuf/reader.ts';
 
 export interface SchemaFile {
   /** The name of a reference to it. */
@@ -52,7 +55,8 @@ function outlineOf(type: SchemaType, text: string): Outline | undefined {
   try {
     return type.outline(text);
   } catch (error) {
-    if (isError(error, 'AvroError', 'JsonSyntaxError', 'ProtoSyntaxError')) return undefined;
+    if (error instanceof AvroError || error instanceof JsonSyntaxError || error instanceof ProtoSyntaxError)
+      return undefined;
     throw error;
   }
 }

@@ -1,7 +1,8 @@
 /** The JSON of schemas, as the registry and the check of records both read it. */
-export { Document, type ReferencedSchema, type Resource } from './document.ts';
+export { UnresolvedReferenceError, Document, type ReferencedSchema, type Resource } from './document.ts';
 export { draftOf, type Draft } from './draft.ts';
 export {
+  JsonSyntaxError,
   isJsonArray,
   isJsonObject,
   JsonNumber,

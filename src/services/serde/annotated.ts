@@ -4,8 +4,7 @@
  */
 import { exactJson, isPlainObject } from './exact-json.ts';
 
-/** A global symbol, because each bundle has its own copy of this module. */
-const PLAIN = Symbol.for('ottla.plain');
+const PLAIN = Symbol('plain');
 
 /** The member of a Protobuf message that has the fields which its schema lacks, in Base64. */
 export const UNKNOWN_FIELDS = '@unknown';

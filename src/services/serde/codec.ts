@@ -1,5 +1,3 @@
-import { isError } from '../../base/index.ts';
-
 export type SchemaType = 'AVRO' | 'PROTOBUF' | 'JSON';
 
 /** Judges by the name and the text of a file. */
@@ -36,8 +34,8 @@ export class UnusableSchemaError extends Error {
 
 /** Whether an error of a check leaves open if the value fits. The room on the stack depends on the caller and on the compiler. */
 export const isUndecided = (error: unknown): boolean =>
-  isError(error, 'UnusableSchemaError') ||
-  (isError(error, 'RangeError') && error.message.endsWith('Maximum call stack size exceeded'));
+  error instanceof UnusableSchemaError ||
+  (Error.isError(error) && error.name === 'RangeError' && error.message.endsWith('Maximum call stack size exceeded'));
 
 /** Looks at the bytes after the schema id. */
 export interface Checker {

@@ -1,7 +1,14 @@
 /** Records with schemas, in Confluent's wire format. The library of a schema type is loaded on its first use. */
 export { inFormOf, isAnnotated, isSameContent, plainOf, UNDECODED_BYTES } from './annotated.ts';
 export { checkerOf } from './checker.ts';
-export { isUndecided, schemaTypeOf, type Checker, type SchemaSource, type SchemaType } from './codec.ts';
+export {
+  UnusableSchemaError,
+  isUndecided,
+  schemaTypeOf,
+  type Checker,
+  type SchemaSource,
+  type SchemaType,
+} from './codec.ts';
 export {
   compareNumbers,
   exactJson,
@@ -32,6 +39,7 @@ export { registryTls } from './registry-tls.ts';
 export { bytesOfBase64 } from './scalars.ts';
 export { hasSchemaId, PREFIX_BYTES, schemaHeaderOf, unframe, withoutOutdatedIds, type Part } from './schema-id.ts';
 export {
+  DecodeError,
   bareSerde,
   decodedJson,
   Serde,

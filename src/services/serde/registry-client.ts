@@ -1,6 +1,5 @@
 /** A client of the REST API of Confluent's Schema Registry. */
 import type { RequestOptions } from 'node:https';
-import { isError } from '../../base/index.ts';
 import { plainHttpSender } from '../../adapters/http/index.ts';
 import { asPathPart } from '../../client/index.ts';
 import type { SchemaType } from './codec.ts';
@@ -90,7 +89,7 @@ export function httpTransport({
       } catch (error) {
         const { name, message, code = name } = error as NodeJS.ErrnoException;
         failures.push(
-          `${origin}: ${isError(error, 'AbortError') ? `no response in ${timeoutMs} ms` : message || code}`,
+          `${origin}: ${(error as Error).name === 'AbortError' ? `no response in ${timeoutMs} ms` : message || code}`,
         );
       }
     }

@@ -1,9 +1,8 @@
-import { isError } from '../../base/index.ts';
 import { MESSAGE_NAME } from './annotated.ts';
 import type { Codec, Normalize, SchemaSource, SchemaType } from './codec.ts';
 import { isPlainObject, signedJson } from './exact-json.ts';
 import { compactJson } from './json-text.ts';
-import { idPath, subjectPath, type RegistryClient, type RegistryRequestError } from './registry-client.ts';
+import { idPath, RegistryRequestError, subjectPath, type RegistryClient } from './registry-client.ts';
 import { PREFIX_BYTES, unframe } from './schema-id.ts';
 
 const NOT_FOUND = 404;
@@ -210,7 +209,7 @@ export class Serde {
   async #load(id: number | string, subject: string): Promise<Identified | undefined> {
     const path = typeof id === 'number' ? idPath(id, subject) : `/schemas/guids/${id}`;
     const registered = await this.#registry.request<Registered>('GET', path).catch((error: unknown) => {
-      if (isError<RegistryRequestError>(error, 'RegistryRequestError') && error.status === NOT_FOUND) return undefined;
+      if (error instanceof RegistryRequestError && error.status === NOT_FOUND) return undefined;
       throw error;
     });
     if (registered === undefined) return undefined;
@@ -252,6 +251,6 @@ export class Serde {
 }
 
 /** The bytes of a key or value do not fit their schema. */
-class DecodeError extends Error {
+export class DecodeError extends Error {
   override name = 'DecodeError';
 }

@@ -1,10 +1,10 @@
 import * as v from 'valibot';
-import { isError, messageOf, systemClock } from '../../base/index.ts';
+import { messageOf, systemClock } from '../../base/index.ts';
 import { isKafkaError } from '../../client/index.ts';
 import type { Interceptor } from '../../server/index.ts';
 import { isRetriable } from '../../wire/index.ts';
 import { check, closedObject, text, type Properties } from '../../services/input/index.ts';
-import { exactTime, waitTime, type WaitTime } from './wait-time.ts';
+import { exactTime, waitTime, WaitTimeoutError, type WaitTime } from './wait-time.ts';
 
 /** Maximum time between two checks, because some changes follow from timeouts instead of requests, ms. */
 const RECHECK_MS = 20;
@@ -120,7 +120,7 @@ export class Activity {
     const missing = (): string => '';
     await this.#until(() => check().then(() => undefined), exactTime(durationMs), { missing }).catch(
       (error: unknown) => {
-        if (!isError(error, 'WaitTimeoutError')) throw error;
+        if (!(error instanceof WaitTimeoutError)) throw error;
       },
     );
     await this.until(() => check().then(() => true), { timeout: 0, missing });

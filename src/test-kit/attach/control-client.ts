@@ -1,7 +1,7 @@
 import { plainHttpSender } from '../../adapters/http/index.ts';
-import { isError, messageOf, milliseconds, silentLogger } from '../../base/index.ts';
+import { messageOf, milliseconds, silentLogger } from '../../base/index.ts';
 import { isPlainObject, parseExactJson, signedJson } from '../../services/serde/index.ts';
-import { waitTime } from '../access/wait-time.ts';
+import { waitTime, WaitTimeoutError } from '../access/wait-time.ts';
 import type { AttachOptions } from '../api/index.ts';
 import { errorOf } from '../control/failures.ts';
 import { check, closedObject, text, warn } from '../../services/input/index.ts';
@@ -35,7 +35,7 @@ export class ControlClient {
   async wait<T = unknown>(operation: string, parameters: Durations & Readonly<Record<string, unknown>>): Promise<T> {
     const time = waitTime(parameters.timeout);
     return this.call<T>(operation, { ...parameters, timeout: time.ms }).catch((error: unknown) => {
-      throw isError(error, 'WaitTimeoutError') ? time.failure(error.message) : error;
+      throw error instanceof WaitTimeoutError ? time.failure(error.message) : error;
     });
   }
 

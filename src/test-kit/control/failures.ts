@@ -1,3 +1,6 @@
+import { WaitTimeoutError } from '../access/wait-time.ts';
+import { TooManyRecordsError } from '../records/expectations.ts';
+
 /** The `code` of each error response, with its status and its meaning. */
 export const FAILURES = {
   invalid: { status: 400, means: 'the body or a parameter is wrong' },
@@ -29,6 +32,8 @@ export const failureOf = ({ name, message }: Error, more?: object): Response =>
 
 /** The reverse of `failureOf`, for a client. */
 export function errorOf(code: string | undefined, message: string): Error {
+  if (code === 'timeout') return new WaitTimeoutError(message);
+  if (code === 'tooManyRecords') return new TooManyRecordsError(message);
   const [name = 'Error'] = [...BY_ERROR_NAME].find(([, each]) => each === code) ?? [];
   return Object.assign(new Error(message), { name });
 }

@@ -1,6 +1,6 @@
 /** Checks of fault rules, which tests in other languages send as JSON. */
-import { isError, milliseconds } from '../../base/index.ts';
-import { encodeMessage, ErrorCode } from '../../wire/index.ts';
+import { milliseconds } from '../../base/index.ts';
+import { encodeMessage, ErrorCode, WireError } from '../../wire/index.ts';
 import { apis, type Api } from '../../wire/messages/index.ts';
 import { check } from '../../services/input/index.ts';
 import type { FaultEffect, FaultRule } from '../api/index.ts';
@@ -118,7 +118,7 @@ function checkAnswer(answer: object, [api, ...others]: readonly Api[]): void {
       encodeMessage(api.response, version, answer as Readonly<Record<string, unknown>>);
       return;
     } catch (error) {
-      if (!isError(error, 'WireError', 'TypeError')) throw error;
+      if (!(error instanceof WireError || (Error.isError(error) && error.name === 'TypeError'))) throw error;
       problem ??= error;
     }
   }

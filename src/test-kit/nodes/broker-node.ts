@@ -1,6 +1,5 @@
 import {
   assert,
-  isError,
   KeptPorts,
   Sequence,
   sleep,
@@ -13,7 +12,7 @@ import { startBroker, type Broker, type BrokerControls, type NodeSettings } from
 import { withPortsOf } from '../../launch/index.ts';
 import type { ObjectStore, StoreFault, StoreOperation } from '../../adapters/object-store/index.ts';
 import type { HighestIds } from '../../services/registry/index.ts';
-import type { Interceptor, ListenError } from '../../server/index.ts';
+import { ListenError, type Interceptor } from '../../server/index.ts';
 import type { ClusterBroker } from '../api/index.ts';
 import { NodeDisk } from './node-disk.ts';
 import type { NodeNetwork } from './node-network.ts';
@@ -137,7 +136,7 @@ export class BrokerNode {
         try {
           await this.#start();
         } catch (error) {
-          const isPortTaken = isError<ListenError>(error, 'ListenError') && error.code === 'EADDRINUSE';
+          const isPortTaken = error instanceof ListenError && error.code === 'EADDRINUSE';
           if (!isPortTaken || this.#identity === undefined || tries === PORT.tries) throw error;
           await sleep(systemClock, PORT.pauseMs);
         }

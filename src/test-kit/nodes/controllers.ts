@@ -1,4 +1,4 @@
-import { assert, isError, systemClock, within } from '../../base/index.ts';
+import { assert, systemClock, within } from '../../base/index.ts';
 import {
   startCandidate,
   startController,
@@ -13,6 +13,7 @@ import { ControllerNode, type ControllerNodeOptions } from './controller-node.ts
 import { allPartitions } from './logs.ts';
 import { storeOfProcess } from './node-store.ts';
 import type { KitSettings } from './settings.ts';
+import { NotCoordinatorError } from '../../coordinator/index.ts';
 
 /** Stands for the store in a cut. */
 export const STORE_ID = -1;
@@ -88,7 +89,7 @@ export class Controllers {
     const reporting = active.controller.brokerEnded(brokerId).then(
       () => true,
       (error: unknown) => {
-        if (!isError(error, 'NotCoordinatorError')) throw error;
+        if (!(error instanceof NotCoordinatorError)) throw error;
         return false;
       },
     );

@@ -1,6 +1,6 @@
-import { isError, isoTime, systemClock, type Clock } from '../../base/index.ts';
+import { isoTime, systemClock, type Clock } from '../../base/index.ts';
 import type { Interceptor } from '../../server/index.ts';
-import { decodeMessage, isInMemory, readResponseHeader, type Chunk } from '../../wire/index.ts';
+import { decodeMessage, isInMemory, readResponseHeader, WireError, type Chunk } from '../../wire/index.ts';
 import { apis } from '../../wire/messages/index.ts';
 import type { RecordedRequest } from '../api/index.ts';
 import { Exchange } from '../../observing/index.ts';
@@ -137,7 +137,7 @@ export function answerBody(apiKey: number, version: number, answer: Buffer): unk
   try {
     return decodeMessage(response, version, answer, readResponseHeader(answer, response, version).bodyAt);
   } catch (error) {
-    if (isError(error, 'WireError')) return undefined;
+    if (error instanceof WireError) return undefined;
     throw error;
   }
 }

@@ -1,8 +1,8 @@
 /** Decodes stored records, and converts them to the form that tests get. */
 import { isUtf8 } from 'node:buffer';
-import { forEachInSlices, isError, systemClock } from '../../base/index.ts';
+import { forEachInSlices, systemClock } from '../../base/index.ts';
 import { SCHEMAS_TOPIC } from '../../services/registry/index.ts';
-import { hasSchemaId, idPath, schemaHeaderOf, Serde, type Decoded } from '../../services/serde/index.ts';
+import { DecodeError, hasSchemaId, idPath, schemaHeaderOf, Serde, type Decoded } from '../../services/serde/index.ts';
 import type { StoredRecord } from '../access/reading.ts';
 import { hasRegistry, registryOf, type Target } from '../../tools/target/index.ts';
 import type { ReceivedHeader, ReceivedRecord } from '../api/index.ts';
@@ -52,8 +52,8 @@ function decoder(target: Target): (record: StoredRecord) => Promise<ReadRecord> 
         if (!versionsById.has(path)) versionsById.set(path, await registry.request('GET', path));
         decoded[side] = { schemaId: id, type, value, message, normalize, versions: versionsById.get(path) ?? [] };
       } catch (error) {
-        if (!isError(error, 'DecodeError')) throw error;
-        decoded.error = `${side}: ${(error as Error).message}`;
+        if (!(error instanceof DecodeError)) throw error;
+        decoded.error = `${side}: ${error.message}`;
       }
     }
     // A spread takes several times the time and memory.

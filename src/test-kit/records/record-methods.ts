@@ -1,4 +1,4 @@
-import { isError, mapInSlices, messageOf, milliseconds, systemClock } from '../../base/index.ts';
+import { mapInSlices, messageOf, milliseconds, systemClock } from '../../base/index.ts';
 import { hasSchemaId, isPlainObject } from '../../services/serde/index.ts';
 import {
   appendRecords,
@@ -29,6 +29,7 @@ import { missingOutput, obstacles } from '../waits/obstacles.ts';
 import { describeMatch } from './describing.ts';
 import { expectation, expectsNone } from './expectations.ts';
 import { decodeRecords, received, type ReadRecord } from './received.ts';
+import { WaitTimeoutError } from '../access/wait-time.ts';
 
 const WAIT_OPTIONS: PropertiesOf<Omit<RecordWaitOptions, 'timeout'>> = {
   count: whole,
@@ -144,7 +145,7 @@ export function recordMethods(kit: Kit): RecordMethods {
           for (const each of [match].flat()) emptyReads.noteMatch(`${topic} ${describeMatch(each)}`, doubt);
         return await mapInSlices(systemClock, found, received);
       } catch (cause) {
-        if (!isError(cause, 'WaitTimeoutError')) throw cause;
+        if (!(cause instanceof WaitTimeoutError)) throw cause;
         noteRead(topic, isSameTest(), true);
         // Not a WaitTimeoutError, which a test could take for the absence of records.
         const doubt = isUndecided() ? UNDECODED : (unreadable ?? (await expected.doubt()));

@@ -1,8 +1,9 @@
 /** A test can take a timeout for the absence of a topic, a group or lag, as `.not` does. A misspelt name must not give that verdict. */
-import { isError, messageOf } from '../../base/index.ts';
+import { messageOf } from '../../base/index.ts';
 import { groupIdsOf } from '../../tools/target/index.ts';
 import { warn } from '../../services/input/index.ts';
 import type { Kit } from '../assembly/kit.ts';
+import { WaitTimeoutError } from '../access/wait-time.ts';
 
 interface Names {
   readonly group?: string;
@@ -15,7 +16,7 @@ export async function withCheckedNames<T>(kit: Kit, { group, topics = [] }: Name
   try {
     return await wait;
   } catch (cause) {
-    if (!isError(cause, 'WaitTimeoutError')) throw cause;
+    if (!(cause instanceof WaitTimeoutError)) throw cause;
     try {
       for (const topic of topics)
         if (isSameTest()) kit.traffic.emptyReads.noteUse(topic, `a wait for ${topic} has timed out`);

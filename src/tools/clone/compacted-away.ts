@@ -1,11 +1,11 @@
-import { nodeCrypto } from '../../base/index.ts';
 import { controlRecordTypeOf, type Record, type RecordBatch } from '../../wire/records/index.ts';
 import { decoded } from './decoded.ts';
 
 /** More offsets than this are checked at once, which bounds the memory. */
 const MAX_OFFSETS = 200_000;
 
-const hashOf = (key: Buffer): string => nodeCrypto().createHash('sha256').update(key).digest('base64').slice(0, 22);
+const hashOf = (key: Buffer): string =>
+  process.getBuiltinModule('node:crypto').createHash('sha256').update(key).digest('base64').slice(0, 22);
 
 /**
  * The records of a copy that the source has compacted away since. They make no difference to a consumer, unless one is the last value

@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/index.ts';
 import { partitionName } from '../../client/index.ts';
 import type { FolderServices } from '../../remote/new-cluster/index.ts';
 import { SCHEMAS_TOPIC } from '../../services/registry/index.ts';
@@ -79,7 +78,7 @@ function compareSchemas({ schemas }: ClonePlan, folder: CloneFolder): string[] {
   const lineOf = ({ key, value }: { key: Buffer | null; value: Buffer | null }): string =>
     `schema record ${key?.toString()} ${value?.toString()}`;
   const { brokers } = folder.nodes;
-  const copies = groupBy(
+  const copies = Map.groupBy(
     brokers.flatMap((node) => [...new Set([...folder.batchesOf(node, SCHEMAS_TOPIC)].flatMap(decoded).map(lineOf))]),
     (line) => line,
   );

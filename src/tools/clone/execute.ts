@@ -1,13 +1,15 @@
 import { join } from 'node:path';
-import { isError, randomUuid, Slots } from '../../base/index.ts';
+import { randomUuid, Slots } from '../../base/index.ts';
 import { describeTopics, partitionName, type Client, type OffsetRange } from '../../client/index.ts';
 import { METADATA_FOLDER, metadataEndOffset } from '../../metadata/index.ts';
 import { markAsController, SKIPPED, writeFirstLog } from '../../metadata/rebuild/index.ts';
 import { appendInBatches, NewBroker, type FolderServices } from '../../remote/new-cluster/index.ts';
 import {
   checkMetaProperties,
+  CorruptSegmentError,
   hasLogFiles,
   parsePartitionDirectoryName,
+  TopicIdMismatchError,
   type PartitionLog,
 } from '../../storage/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
@@ -377,7 +379,7 @@ class CloneWriter {
         (this.#brokers.get(nodeId) as NewBroker).directory.openLog({ topic, topicId, partition, config: LOG_CONFIG }),
       );
     } catch (error) {
-      if (!isError(error, 'CorruptSegmentError', 'TopicIdMismatchError')) throw error;
+      if (!(error instanceof CorruptSegmentError || error instanceof TopicIdMismatchError)) throw error;
       const progress = this.#progress.topics.find(({ name }) => name === topic)?.partitions[partition];
       if (progress !== undefined) progress.copied = undefined;
       throw new CloneError(`${error.message}; the next run copies this partition again`);

@@ -1,5 +1,5 @@
 /** Compares the source with what the folder has, and changes neither. */
-import { extended, randomUuid } from '../../base/index.ts';
+import { randomUuid } from '../../base/index.ts';
 import { byPartition, partitionName, type Client, type CommittedOffset } from '../../client/index.ts';
 import { placement, type FolderServices } from '../../remote/new-cluster/index.ts';
 import { SCHEMAS_TOPIC } from '../../services/registry/index.ts';
@@ -191,7 +191,7 @@ function planTopic(topic: SourceTopic, before: TopicProgress | undefined, contex
     const start = startOf(each);
     const last = lasts.get(partitionName(each));
     const logs = (placed && logsOf?.({ topic: name, partition: each.partition, replicas: placed })) ?? [];
-    const resumed = copied && extended(each, { start, copied, last, mayBeCompacted, isCopying: purpose === 'copy' });
+    const resumed = copied && { ...each, start, copied, last, mayBeCompacted, isCopying: purpose === 'copy' };
     let recopied = resumed && (isSameTopic ? whyRecopied(resumed, askedAt - deleteRetentionMs) : RECREATED);
     let kept = recopied === undefined && last !== undefined ? copied : undefined;
     const keptEnd = kept?.end ?? start;
@@ -207,7 +207,7 @@ function planTopic(topic: SourceTopic, before: TopicProgress | undefined, contex
       );
     // The turn passes also for a partition that has its replicas, so that new partitions are spread evenly.
     const next = place(replicas);
-    return extended(each, { replicas: placed ?? next, start, kept, recopied, isUnchanged });
+    return { ...each, replicas: placed ?? next, start, kept, recopied, isUnchanged };
   });
   const id = sourceId ?? before?.id ?? randomUuid(random);
   return { name, id, sourceId, configs, hasMoreReplicas, mayBeCompacted, deleteRetentionMs, partitions };

@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { isError } from '../../base/index.ts';
-import type { RecordBatch } from '../../wire/records/index.ts';
+import { CorruptRecordError, UnsupportedCompressionError, type RecordBatch } from '../../wire/records/index.ts';
 import { CompactedAway } from './compacted-away.ts';
 import { decoded } from './decoded.ts';
 
@@ -63,7 +62,7 @@ export class ReplicaComparison {
     try {
       if (this.difference === undefined) compare();
     } catch (error) {
-      if (!isError(error, 'CorruptRecordError', 'CorruptCompressionError', 'UnsupportedCompressionError')) throw error;
+      if (!(error instanceof CorruptRecordError || error instanceof UnsupportedCompressionError)) throw error;
       this.difference ??= `a batch cannot be read: ${error.message}`;
     }
   }

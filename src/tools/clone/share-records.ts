@@ -1,5 +1,4 @@
 /** The stored state of share groups: what the coordinators write when AlterShareGroupOffsets creates a group. */
-import { groupBy } from '../../base/index.ts';
 import { partitionFor } from '../../coordinator/index.ts';
 import { consumerOffsetsLog, shareGroupStateLog } from '../../wire/messages/logs/index.ts';
 import type { RecordInput } from '../../wire/records/index.ts';
@@ -16,7 +15,7 @@ type Placed = readonly [partition: number, record: RecordInput];
 
 /** The record of `__consumer_offsets` that lists the partitions of the group. */
 export function shareGroupRecord({ id: groupId, offsets }: Group, { partitions, idOf, now }: Target): Placed {
-  const initializedTopics = [...groupBy(offsets, ({ topic }) => topic)].map(([topicName, all]) => ({
+  const initializedTopics = [...Map.groupBy(offsets, ({ topic }) => topic)].map(([topicName, all]) => ({
     topicId: idOf(topicName),
     topicName,
     partitions: all.map(({ partition }) => partition),

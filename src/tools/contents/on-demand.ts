@@ -1,4 +1,4 @@
-/** What the command calls. The build puts each imported file into a bundle of its own, so that a start without contents loads none. */
+/** What the command calls. Each part loads on first use, so that a start without contents loads none. */
 import type * as Apply from './apply/apply-files.ts';
 import type * as Export from './export/export-cluster.ts';
 import type * as Filling from './loading/fill.ts';

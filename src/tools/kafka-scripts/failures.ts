@@ -1,4 +1,7 @@
-import { isError } from '../../base/index.ts';
+import { PatternTimeoutError } from '../../adapters/regex/index.ts';
+import { FileError } from '../../base/index.ts';
+import { ClientPropertiesError, KafkaError } from '../../client/index.ts';
+import { InputError } from '../readable-records/index.ts';
 
 /** A failure that the original reports as a Java exception. */
 export class ScriptError extends Error {
@@ -27,17 +30,10 @@ export function misuse(message: string): never {
   throw new UsageError(message);
 }
 
-const FAILURES = [
-  'ScriptError',
-  'KafkaError',
-  'ClientPropertiesError',
-  'FileError',
-  'InputError',
-  'PatternTimeoutError',
-] as const;
+const FAILURES = [ScriptError, KafkaError, ClientPropertiesError, FileError, InputError, PatternTimeoutError];
 
 /** Whether the input or the cluster caused an error. UsageError does not count. */
-export const isFailure = (error: unknown): error is Error => isError(error, ...FAILURES);
+export const isFailure = (error: unknown): error is Error => FAILURES.some((kind) => error instanceof kind);
 
 /** Resolves to the failure of `work`, for a script that reports it in its own way. */
 export async function failureIn(work: Promise<void>): Promise<Error | undefined> {

@@ -5,7 +5,7 @@
 import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { brokerTransport, Client, type BrokerAccess, type Transport } from '../../client/index.ts';
-import { diskFileSystem, holdProcess, isError, systemClock, systemProcesses, systemRandom } from '../../base/index.ts';
+import { diskFileSystem, holdProcess, systemClock, systemProcesses, systemRandom } from '../../base/index.ts';
 import type { Terminal } from '../commands/index.ts';
 import { kafkaAcls } from './acls/script.ts';
 import { kafkaBrokerApiVersions } from './cluster/api-versions.ts';
@@ -17,7 +17,7 @@ import { kafkaConsoleConsumer } from './console/consumer.ts';
 import { kafkaConsoleProducer } from './console/producer.ts';
 import { kafkaConsoleShareConsumer } from './console/share-consumer.ts';
 import { kafkaDumpLog } from './dump/script.ts';
-import { fail, isFailure } from './failures.ts';
+import { fail, isFailure, UsageError } from './failures.ts';
 import { kafkaGroups } from './groups/all-kinds.ts';
 import { kafkaConsumerGroups } from './groups/script.ts';
 import { exceptionText } from './java/exceptions.ts';
@@ -90,7 +90,7 @@ export async function runScript(
     const code = await holdProcess(script(name, args, session));
     terminal.exitCode ??= code ?? 0;
   } catch (error) {
-    if (isError(error, 'UsageError')) session.warn(`${error.message}\n${name} --help lists the flags.`);
+    if (error instanceof UsageError) session.warn(`${error.message}\n${name} --help lists the flags.`);
     else if (isFailure(error)) session.warn(exceptionText(error));
     else throw error;
     terminal.exitCode ??= 1;

@@ -1,12 +1,11 @@
-import { isError } from '../../base/index.ts';
 import {
   idPath,
+  RegistryRequestError,
   schemaHeaderOf,
   subjectPath,
   unframe,
   type Part,
   type RegistryClient,
-  type RegistryRequestError,
 } from '../../services/serde/index.ts';
 import type { RecordHeader } from '../../wire/records/index.ts';
 
@@ -54,7 +53,7 @@ export class IdCheck {
       .catch(() => undefined);
     if (registry === undefined || own === undefined) return void (this.#passed[part] = true);
     const subjects = await subjectsOf(registry, id, subject).catch((error: unknown) =>
-      isError<RegistryRequestError>(error, 'RegistryRequestError') && error.code === SCHEMA_NOT_FOUND ? [] : undefined,
+      error instanceof RegistryRequestError && error.code === SCHEMA_NOT_FOUND ? [] : undefined,
     );
     // A subject that is named after a record type can belong to any topic.
     const fits = (each: string): boolean =>

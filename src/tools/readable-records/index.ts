@@ -6,7 +6,15 @@ export { KEY_HASHES, keyPartitionNote, partitionsOfKeys } from './filter/key-par
 export { sieveOf } from './filter/sieve.ts';
 export { MAX_FURTHER_READS } from './further-reads.ts';
 export { IdCheck } from './id-check.ts';
-export { checkText, isText, jsonIn, readJsonRecord, type JsonRecord, type PartSchema } from './json-record.ts';
+export {
+  OutdatedBytesError,
+  checkText,
+  isText,
+  jsonIn,
+  readJsonRecord,
+  type JsonRecord,
+  type PartSchema,
+} from './json-record.ts';
 export { isBlank, JsonSplitter, type Item } from './json-splitter.ts';
 export { findLast, lastRecords, MAX_LAST, nextWindow, sizeOf, type RecordSource } from './last-records.ts';
 export {
@@ -27,3 +35,5 @@ export { isDecodeError, schemaChoice, Schemas } from './schemas.ts';
 export { selection, undecidedNote, UNREAD_FIELDS, type FileDecoders, type Filters, type Select } from './selection.ts';
 export { knownStateOf, statesOf, type TopicState } from './state-topics.ts';
 export { contentOf, type ShownRecord } from './shown-record.ts';
+export { FilterError } from './filter/field-path.ts';
+export { InputError } from './lines.ts';

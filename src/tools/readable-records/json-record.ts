@@ -187,7 +187,7 @@ function fits(text: string, encode: Encoder): boolean {
 }
 
 /** The bytes of a copy do not mean its decoded form in this registry. */
-class OutdatedBytesError extends Error {
+export class OutdatedBytesError extends Error {
   override name = 'OutdatedBytesError';
 }
 

@@ -1,5 +1,4 @@
 /** Finds the newest records of several partitions. It keeps only their places, and reads them again to print them. */
-import { groupBy } from '../../base/index.ts';
 import {
   byPartition,
   comparePartitions,
@@ -59,9 +58,9 @@ export async function* lastRecords(
   const { newest: places } = await findLast(source, ranges, count, sizeOf);
   const keyOf = (place: PartitionOffset): string => `${partitionName(place)} ${place.offset}`;
   let bytes = 0;
-  for (const slice of groupBy(places, (place) => Math.floor((bytes += place.kept) / SLICE_BYTES)).values()) {
+  for (const slice of Map.groupBy(places, (place) => Math.floor((bytes += place.kept) / SLICE_BYTES)).values()) {
     if (source.stop.aborted) return;
-    const spans = [...groupBy(slice, partitionName).values()].map((all) => ({
+    const spans = [...Map.groupBy(slice, partitionName).values()].map((all) => ({
       ...(all[0] as Place),
       end: (all.at(-1) as Place).offset + 1,
     }));

@@ -1,11 +1,10 @@
-import { isError } from '../../base/index.ts';
 import { describeConfigs, describeTopics, offsetsAt, readRanges, type Client } from '../../client/index.ts';
 import {
   DEFAULT_SCHEMAS_TOPIC,
+  RegistryRequestError,
   subjectPath,
   type Part,
   type RegistryClient,
-  type RegistryRequestError,
 } from '../../services/serde/index.ts';
 
 const NOT_FOUND = 404;
@@ -24,9 +23,7 @@ export async function needsSchema(
     const hasSubject = await registry.request('GET', `${subjectPath(subject)}/versions`).then(
       () => true,
       (error: unknown) =>
-        isError<RegistryRequestError>(error, 'RegistryRequestError') && error.status === NOT_FOUND
-          ? false
-          : isStored(client, subject),
+        error instanceof RegistryRequestError && error.status === NOT_FOUND ? false : isStored(client, subject),
     );
     if (!hasSubject) return false;
     const [described] = await describeConfigs(client, [{ type: 'topic', name: topic }]);

@@ -1,5 +1,5 @@
-import { isError } from '../../base/index.ts';
 import {
+  DecodeError,
   hasSchemaId,
   Serde,
   type Decoded,
@@ -72,7 +72,7 @@ export class Schemas {
 }
 
 /** Whether the bytes do not fit their schema. Other errors are those of the registry. */
-export const isDecodeError = (error: Error): boolean => isError(error, 'DecodeError');
+export const isDecodeError = (error: Error): boolean => error instanceof DecodeError;
 
 /** Reads `42` as an id, `name` as the latest version of a subject, and `name:3` as one of its versions. */
 export function schemaChoice(text: string, usedIn: string): SchemaChoice {

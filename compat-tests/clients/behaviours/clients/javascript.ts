@@ -20,14 +20,9 @@ export async function platformaticClient(address: string): Promise<Client> {
       ...(['revoked', 'pause', 'resume', 'seek', 'vanish', 'electLeader', 'reassign', 'reassignments'] as const),
       ...(['activeProducers', 'setScram', 'scram', 'features', 'quorum'] as const),
       ...(['setClientMetrics', 'clientMetrics', 'listClientMetrics'] as const),
-      ...([
-        'cooperative-sticky',
-        'validate only',
-        'max timestamp',
-        'snappy with Java framing',
-        'log append time',
-        'consumer protocol',
-      ] as const),
+      // A fenced member joins again instead of failing.
+      'fault',
+      ...(['cooperative-sticky', 'validate only', 'max timestamp', 'log append time', 'consumer protocol'] as const),
     ],
   });
 }

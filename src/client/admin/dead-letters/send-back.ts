@@ -1,5 +1,5 @@
 /** Sends dead letters back to their topics. A preview and the sending choose the records in the same way. */
-import { asError, counted, isError, messageOf, nodeCrypto, occurrences } from '../../../base/index.ts';
+import { asError, counted, messageOf, occurrences } from '../../../base/index.ts';
 import type { Client } from '../../client.ts';
 import type { ConsumedRecord } from '../../consumer/fetched-records.ts';
 import { isCausedByRecord, Producer, type ProducerRecord } from '../../producer/producer.ts';
@@ -56,7 +56,8 @@ const REPEATS = {
 function originalOf(letter: ConsumedRecord, { key, value }: ProducerRecord, topicId: string): string | undefined {
   const { topic, partition, offset } = originOf(letter) ?? {};
   if (partition === undefined || offset === undefined) return undefined;
-  return nodeCrypto()
+  return process
+    .getBuiltinModule('node:crypto')
     .createHash('sha256')
     .update(`${topic} ${topicId} ${partition} ${offset} ${key?.length} `)
     .update(key ?? '')
@@ -128,8 +129,10 @@ export async function sendBack(
   }
 
   const sentBack = await SentBack.read(client, source).catch(asError);
-  const notes = isError(sentBack) ? undefined : sentBack;
-  const doubt = isError(sentBack) ? `whether they were sent back before is unknown: ${sentBack.message}` : undefined;
+  const notes = Error.isError(sentBack) ? undefined : sentBack;
+  const doubt = Error.isError(sentBack)
+    ? `whether they were sent back before is unknown: ${sentBack.message}`
+    : undefined;
 
   const aheadMs = sends ? (await clusterTime(client)) - client.clock.now() : 0;
 

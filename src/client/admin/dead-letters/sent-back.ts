@@ -3,7 +3,6 @@
  * state `begun` is written before the records, and one with `done` after they are acknowledged.
  */
 import * as v from 'valibot';
-import { groupBy } from '../../../base/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
 import type { Client } from '../../client.ts';
 import { offsetsAt } from '../../consumer/positions.ts';
@@ -106,7 +105,7 @@ export class SentBack {
     if (!this.#exists) await this.#create(false);
     const sorted = letters.toSorted((one, other) => one.partition - other.partition || one.offset - other.offset);
     let count = 0;
-    const shares = groupBy(
+    const shares = Map.groupBy(
       sorted,
       ({ partition, leaderEpoch, to }) =>
         `${to.name} ${partition} ${leaderEpoch} ${Math.floor(count++ / NOTE_OFFSETS)}`,

@@ -1,5 +1,5 @@
 /** The rules that name the cause of a lag. */
-import { counted, groupBy } from '../../../base/index.ts';
+import { counted } from '../../../base/index.ts';
 import { partitionName, type PartitionOffset } from '../../partitions.ts';
 import type { MemberClient } from '../beginnings.ts';
 import type { Departure } from '../group-offsets.ts';
@@ -103,7 +103,7 @@ export function causesOf(group: GroupLag, partitions: readonly ExaminedPartition
   const atOnly = (cause: LagCause): LagCause => (only === undefined ? cause : { ...cause, record: nextPlace(only) });
   const waiting = behind.flatMap((each) => waitingCause(group, each, watch) ?? []);
   const explained = new Set(waiting.flatMap(({ record }) => (record === undefined ? [] : partitionName(record))));
-  const hot = [...groupBy(partitions, ({ topic }) => topic).values()].flatMap(
+  const hot = [...Map.groupBy(partitions, ({ topic }) => topic).values()].flatMap(
     (all) => hotCause(all, explained, watch) ?? [],
   );
   return [

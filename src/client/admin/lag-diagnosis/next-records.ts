@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/index.ts';
 import type { Client } from '../../client.ts';
 import type { OffsetRange } from '../../consumer/fetched-records.ts';
 import { Reader } from '../../consumer/reader.ts';
@@ -61,7 +60,7 @@ async function firstRecords(
   const problems: string[] = [];
   const isolation = isPending ? 'read_uncommitted' : 'read_committed';
   // An error ends a reader, and rights are those of a topic.
-  for (const [topic, ofTopic] of groupBy(ranges, (range) => range.topic)) {
+  for (const [topic, ofTopic] of Map.groupBy(ranges, (range) => range.topic)) {
     const reader = new Reader(client, { partitionMaxBytes: PARTITION_BYTES, isolation });
     try {
       reader.add(ofTopic);

@@ -1,5 +1,4 @@
 /** Finds and removes the throttle of a move whose process has ended early. */
-import { groupBy } from '../../../base/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
 import type { CallOptions, Client } from '../../client.ts';
 import { allSucceeded } from '../../kafka-error.ts';
@@ -71,7 +70,7 @@ async function ratesByBroker(client: Client): Promise<Map<number, OwnConfig[]>> 
 }
 
 async function unset(client: Client, configs: readonly OwnConfig[]): Promise<void> {
-  const resources = [...groupBy(configs, ({ type, name }) => `${type} ${name}`).values()].map((all) => ({
+  const resources = [...Map.groupBy(configs, ({ type, name }) => `${type} ${name}`).values()].map((all) => ({
     ...(all[0] as ConfigResource),
     changes: all.map(({ config }): ConfigChange => ({ operation: 'delete', name: config })),
   }));

@@ -1,4 +1,4 @@
-import { groupBy, messageOf } from '../../../base/index.ts';
+import { messageOf } from '../../../base/index.ts';
 import { configSource } from '../../../config/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
 import type { Client } from '../../client.ts';
@@ -34,7 +34,7 @@ export async function throttled(
       config: THROTTLE_CONFIGS.rate.follower,
       value: String(bytesPerSecond),
     })),
-    ...[...groupBy(copying, ({ topic }) => topic)].map(([name, ofTopic]) => ({
+    ...[...Map.groupBy(copying, ({ topic }) => topic)].map(([name, ofTopic]) => ({
       type: 'topic' as const,
       name,
       config: THROTTLE_CONFIGS.replicas.follower,

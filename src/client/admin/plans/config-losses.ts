@@ -1,5 +1,5 @@
 /** The records that topics lose by new configs. No API tells where a segment ends, so the loss of a part of a log is an upper limit. */
-import { counted, groupBy, isoTime } from '../../../base/index.ts';
+import { counted, isoTime } from '../../../base/index.ts';
 import { batchesOf } from '../../../wire/records/index.ts';
 import type { Client } from '../../client.ts';
 import { fetchRanges } from '../../consumer/fetch-request.ts';
@@ -61,7 +61,7 @@ export async function lossesOf(client: Client, topics: readonly ChangedTopic[], 
     client,
     topics.flatMap(({ partitions }) => partitions),
   );
-  const rangesOf = groupBy(all, ({ topic }) => topic);
+  const rangesOf = Map.groupBy(all, ({ topic }) => topic);
   const checkMs = await checkIntervalMs(client);
   const effects: (Effect & { readonly topic: string })[] = [];
   for (const { name: topic, before, changed, error } of topics) {

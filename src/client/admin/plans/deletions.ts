@@ -1,5 +1,5 @@
 /** The plans that delete records, topics and groups. */
-import { counted, groupBy } from '../../../base/index.ts';
+import { counted } from '../../../base/index.ts';
 import type { Client } from '../../client.ts';
 import { allSucceeded, KafkaError } from '../../kafka-error.ts';
 import { partitionName } from '../../partitions.ts';
@@ -100,7 +100,7 @@ export async function planGroupDeletion(client: Client, groupId: string): Promis
   const clientIds = [...new Set(members.map(({ clientId }) => clientId))].join(', ');
   return {
     shown: {
-      effects: [...groupBy(offsets, ({ topic }) => topic)].map(
+      effects: [...Map.groupBy(offsets, ({ topic }) => topic)].map(
         ([topic, { length }]) => `This deletes ${counted(length, 'offset')} in ${topic}.`,
       ),
       losesRecords: true,

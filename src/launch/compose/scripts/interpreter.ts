@@ -1,4 +1,4 @@
-/** Runs the script of a container in just-bash: in memory, without a network and without a process. This file is a bundle of its own. */
+/** Runs the script of a container in just-bash: in memory, without a network and without a process. */
 import { isUtf8 } from 'node:buffer';
 import { posix } from 'node:path';
 import { Bash, defineCommand, type ExecResult, type InMemoryFs, type ResolvedCommandContext } from 'just-bash/browser';

@@ -1,4 +1,4 @@
-/** What a broker with remote storage does to own it, and for a later restore. Bundled into a separate file: see scripts/bundles.mjs. */
+/** What a broker with remote storage does to own it, and for a later restore. */
 export { claimedStore, type ClaimedStore } from './claimed-store.ts';
 export { FolderOrigin } from './folder-origin.ts';
 export { SnapshotWriter, type SnapshotWriterOptions } from './snapshot-writer.ts';

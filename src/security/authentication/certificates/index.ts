@@ -1,3 +1,3 @@
 /** Writes certificates. An entry of its own, because only `--secure` and the test kit need its library. */
-export { issueCertificate, type Identity, type Subject } from './certificate.ts';
+export { issueCertificate, type Identity } from './certificate.ts';
 export { newSecurity } from './new-security.ts';

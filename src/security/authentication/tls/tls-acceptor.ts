@@ -23,7 +23,7 @@ const NO_CERTIFICATE = 'the client has no certificate, and ssl.client.auth is re
 const CLOSED = 'the client closed the connection during the TLS handshake';
 
 /** The client left without an alert and without being refused, as the health check of a load balancer does. */
-class AbandonedHandshake extends Error {
+export class AbandonedHandshake extends Error {
   override name = 'AbandonedHandshake';
 }
 

@@ -1,6 +1,5 @@
 /** Associations of topics with subjects. */
 import type { Context, Hono } from 'hono';
-import { isError } from '../../../base/index.ts';
 import { checkResource, type AssociationResult } from '../association-changes.ts';
 import { ownSubject, TOPIC, type AssociationRequest, type Resource } from '../association-request.ts';
 import { authorizeAssociation, authorizeRemoval } from '../association-rights.ts';
@@ -66,7 +65,7 @@ function validated(change: BatchedChange, dryRun: boolean): ReturnType<BatchedCh
   try {
     return change(dryRun);
   } catch (error) {
-    if (isError<RegistryError>(error, 'RegistryError')) return undefined;
+    if (error instanceof RegistryError) return undefined;
     throw error;
   }
 }
@@ -153,7 +152,7 @@ async function inBatch(what: string, run: () => object | Promise<object>): Promi
   try {
     return { result: await run() };
   } catch (error) {
-    if (!isError<RegistryError>(error, 'RegistryError')) throw error;
+    if (!(error instanceof RegistryError)) throw error;
     const { code, message } = error;
     if (CODES_IN_BATCH.includes(code)) return { error: { error_code: code, message } };
     if (code === 42201) return { error: { error_code: 42212, message } };

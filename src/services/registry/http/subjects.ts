@@ -1,9 +1,8 @@
 /** Subjects and their versions: registration, look-up, deletion and checks of compatibility. */
 import type { Context, Hono } from 'hono';
 import { mapInSlices, type Clock } from '../../../base/index.ts';
-import { isError } from '../../../base/index.ts';
 import type { SchemaRegistry } from '../registry.ts';
-import type { RegistryError } from '../registry-error.ts';
+import { RegistryError } from '../registry-error.ts';
 import { ANY_CONTEXT } from '../subject.ts';
 import { bodyOf, reply, text } from './exchange.ts';
 import { schemaRequest, tagRequest } from './json-body.ts';
@@ -111,7 +110,7 @@ function compatibilityRoutes(api: Hono, registry: SchemaRegistry): void {
     const options = { normalize: flag(context, 'normalize') };
     const compare = async () => registry.compatibility(subjectOf(context), version, schemaRequest(body), options);
     const messages = await compare().catch((error: unknown) => {
-      if (isVerbose && isError<RegistryError>(error, 'RegistryError') && error.code === 42201) return [error.message];
+      if (isVerbose && error instanceof RegistryError && error.code === 42201) return [error.message];
       throw error;
     });
     return reply(context, { is_compatible: messages.length === 0, ...(isVerbose && { messages }) });

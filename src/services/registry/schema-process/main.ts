@@ -1,10 +1,11 @@
 /** The program of the schema process. It applies the time limit itself, so it ends even if the broker is killed during a task. */
 import { serialize } from 'node:v8';
-import { isError, withinCpuTime } from '../../../base/index.ts';
+import { withinCpuTime } from '../../../base/index.ts';
 import { MAX_SCHEMA_SIZE } from '../limits.ts';
 import { asRegistryError, errors } from '../registry-error.ts';
 import type { TaskRequest, TaskResponse } from './protocol.ts';
 import { loadSchemaType, tasks } from './tasks.ts';
+import { PatternTimeoutError } from '../../../adapters/regex/index.ts';
 
 /** Room for the largest schema with its other fields. The broker's event loop has to handle the result. */
 const MAX_RESULT_BYTES = 2 * MAX_SCHEMA_SIZE;
@@ -20,9 +21,8 @@ async function respond({ name, input, timeLimitMs }: TaskRequest): Promise<TaskR
       throw errors.schemaTooLarge(`it results in more than ${MAX_RESULT_BYTES} bytes`);
     return { kind: 'done', value: result.value };
   } catch (error) {
-    const refusal = isError(error, 'PatternTimeoutError')
-      ? errors.schemaTooComplex(error.message)
-      : asRegistryError(error);
+    const refusal =
+      error instanceof PatternTimeoutError ? errors.schemaTooComplex(error.message) : asRegistryError(error);
     if (refusal === undefined) return { kind: 'failed', stack: String((error as Error).stack) };
     return { kind: 'refused', code: refusal.code, message: refusal.message.slice(0, MAX_MESSAGE_LENGTH) };
   }

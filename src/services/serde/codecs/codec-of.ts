@@ -1,4 +1,3 @@
-/** This module is bundled into a separate file: see scripts/bundles.mjs. */
 import { UnusableSchemaError, type Codec, type SchemaSource, type SchemaType } from '../codec.ts';
 
 /** Compilation takes milliseconds, and tests use the same schemas with many brokers. */

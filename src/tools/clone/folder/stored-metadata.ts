@@ -1,4 +1,4 @@
-import { nodeCrypto, type FileSystem } from '../../../base/index.ts';
+import type { FileSystem } from '../../../base/index.ts';
 import { ConfigResourceType, type MetadataRecord } from '../../../metadata/index.ts';
 import { readCopy, recordsOfImage } from '../../../metadata/rebuild/index.ts';
 import type { NodeFolder } from '../../../remote/new-cluster/index.ts';
@@ -67,5 +67,5 @@ export function metadataDigest(records: readonly MetadataRecord[], written: read
     type === 'TopicRecord' && !isAdded(value.name) ? value.topicId : [],
   );
   const lines = [...ids.sort(), ...metadataLines(records, written)];
-  return nodeCrypto().createHash('sha256').update(lines.join('\n')).digest('base64url');
+  return process.getBuiltinModule('node:crypto').createHash('sha256').update(lines.join('\n')).digest('base64url');
 }

@@ -1,5 +1,5 @@
 /** Reads record batches as the source stores them, without decoding their records. */
-import { groupBy, Slots } from '../../../base/index.ts';
+import { Slots } from '../../../base/index.ts';
 import {
   Cursor,
   Fetcher,
@@ -52,9 +52,9 @@ export async function readBatches<T extends TopicPartition>(
   open: (partition: T) => BatchSink,
   options: ReadOptions,
 ): Promise<void> {
-  const byLeader = [...groupBy(partitions, (each) => client.knownLeader(each)).values()];
+  const byLeader = [...Map.groupBy(partitions, (each) => client.knownLeader(each)).values()];
   const shares = Math.ceil(CONNECTIONS / byLeader.length);
-  const queues = byLeader.flatMap((all) => [...groupBy(all.entries(), ([index]) => index % shares).values()]);
+  const queues = byLeader.flatMap((all) => [...Map.groupBy(all.entries(), ([index]) => index % shares).values()]);
   const failures: unknown[] = [];
   const slots = new Slots(CONNECTIONS);
   const read = async (queue: readonly (readonly [number, T])[]): Promise<void> => {

@@ -1,6 +1,6 @@
 /** Reads a schema registry over HTTP, for a source that has no `_schemas` topic in Confluent's format. */
 import * as v from 'valibot';
-import { isError, Slots } from '../../../base/index.ts';
+import { Slots } from '../../../base/index.ts';
 import {
   GLOBAL_CONTEXT,
   parseSubject,
@@ -8,7 +8,7 @@ import {
   type RegistryContents,
   type SchemasRecord,
 } from '../../../services/registry/index.ts';
-import { subjectPath, type RegistryClient, type RegistryRequestError } from '../../../services/serde/index.ts';
+import { RegistryRequestError, subjectPath, type RegistryClient } from '../../../services/serde/index.ts';
 import { CloneError } from '../clone-error.ts';
 
 export interface RegistrySchemas {
@@ -40,7 +40,7 @@ function requestsTo(registry: RegistryClient) {
   };
   const optional = <T>(path: string, schema: v.GenericSchema<unknown, T>): Promise<T | undefined> =>
     get(path, schema).catch((error: unknown) => {
-      if (isError<RegistryRequestError>(error, 'RegistryRequestError') && error.status === NOT_FOUND) return undefined;
+      if (error instanceof RegistryRequestError && error.status === NOT_FOUND) return undefined;
       throw error;
     });
   return { get, optional };

@@ -1,11 +1,11 @@
 import { Command, InvalidArgumentError } from 'commander';
-import { isError, messageOf } from '../../../base/index.ts';
+import { messageOf } from '../../../base/index.ts';
 import {
   latestVersions,
+  RegistryRequestError,
   schemaTypeOf,
   subjectPath,
   type RegisteredVersion as Version,
-  type RegistryRequestError,
 } from '../../../services/serde/index.ts';
 import { counted } from '../output/text.ts';
 import { importOptions, withImports, type ImportOptions } from '../records/schema-files.ts';
@@ -154,8 +154,7 @@ async function schemaIn(
       // A lookup needs no right to register. It also tries other contexts, in which the references can be missing (422).
       const lookUp = (): Promise<Version> => registry.request('POST', pathOf(own), requestOf(file));
       let found = await lookUp().catch((error: unknown) => {
-        if (!isError<RegistryRequestError>(error, 'RegistryRequestError') || ![404, 422].includes(error.status))
-          throw error;
+        if (!(error instanceof RegistryRequestError) || ![404, 422].includes(error.status)) throw error;
       });
       if (found?.subject !== own) {
         if (!registers)
@@ -217,8 +216,7 @@ async function remove(
   // The registry deletes permanently only what is soft-deleted.
   if (permanent)
     await registry.request('DELETE', path).catch((error: unknown) => {
-      if (!(isError<RegistryRequestError>(error, 'RegistryRequestError') && SOFT_DELETED.includes(error.code)))
-        throw error;
+      if (!(error instanceof RegistryRequestError && SOFT_DELETED.includes(error.code))) throw error;
     });
   const deleted = [await registry.request<number | number[]>('DELETE', `${path}?permanent=${permanent}`)].flat();
   await session.output.result(

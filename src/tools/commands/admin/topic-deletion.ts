@@ -1,6 +1,5 @@
 /** `ottla topics delete` */
 import { InvalidArgumentError } from 'commander';
-import { groupBy } from '../../../base/index.ts';
 import {
   deleteTopics,
   describeTopics,
@@ -64,7 +63,7 @@ async function recordsOf(
   client: Client,
   topics: readonly TopicDescription[],
 ): Promise<(name: string) => RecordCount | undefined> {
-  const stored = groupBy(
+  const stored = Map.groupBy(
     await storedRecords(
       client,
       topics.flatMap(({ partitions }) => partitions),

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/index.ts';
 import { asValue, canBeHidden, examineHealth, isKafkaError, type Health } from '../../../client/index.ts';
 import { isRetriable } from '../../../wire/index.ts';
 import { bytesText, counted } from '../output/text.ts';
@@ -42,7 +41,7 @@ export async function health(session: Session, { wait = false }: { readonly wait
 }
 
 function straysOf({ strayFolders }: Health): string {
-  const lines = [...groupBy(strayFolders, ({ broker }) => broker)].map(([broker, folders]) => {
+  const lines = [...Map.groupBy(strayFolders, ({ broker }) => broker)].map(([broker, folders]) => {
     const bytes = folders.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
     return `Broker ${broker} has ${counted(folders.length, 'stray folder')} with ${bytesText(bytes)}.`;
   });

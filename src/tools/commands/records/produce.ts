@@ -1,6 +1,5 @@
 import { resolve } from 'node:path';
 import { Command, Option } from 'commander';
-import { isError } from '../../../base/index.ts';
 import { describeConfigs, describeTopics, Producer, producerOptions, type Client } from '../../../client/index.ts';
 import { ENCODINGS, formOf } from '../../readable-records/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
@@ -183,7 +182,7 @@ async function writeRecords(
       else session.progress.show(`${counted(producer.delivered, 'record')} sent`);
     }
   } catch (error) {
-    if (!isError(error, 'AbortError')) return { error: error as Error, tag: line ?? input.line };
+    if (!((error as Error).name === 'AbortError')) return { error: error as Error, tag: line ?? input.line };
   }
   if (input.blankLines > 0 && !isTyped) {
     session.progress.clear();

@@ -1,6 +1,6 @@
 /** Named client properties for clusters, in one file that only its owner can read. */
 import { basename, dirname, join } from 'node:path';
-import { decodeTextFile, isError, messageOf, writePrivateFiles } from '../../../base/index.ts';
+import { decodeTextFile, messageOf, writePrivateFiles } from '../../../base/index.ts';
 import type { ClientEnvironment } from '../../../client/index.ts';
 import type { Properties } from '../../../config/index.ts';
 import { isPlainObject } from '../../../services/serde/index.ts';
@@ -31,9 +31,10 @@ export function readProfiles(sources: Sources): Profiles {
     return { current, all: new Map(Object.entries(profiles).map(([name, each]) => [name, propertiesOf(each)])) };
   } catch (error) {
     // The message of JSON.parse quotes the text, which has passwords.
-    const cause = isError(error, 'SyntaxError')
-      ? 'expected {"profiles": {"NAME": {"PROPERTY": "TEXT"}}}, without comments and trailing commas'
-      : messageOf(error);
+    const cause =
+      error instanceof SyntaxError
+        ? 'expected {"profiles": {"NAME": {"PROPERTY": "TEXT"}}}, without comments and trailing commas'
+        : messageOf(error);
     throw new UsageError(`the profiles in ${path} cannot be read: ${cause}`);
   }
 }

@@ -1,5 +1,5 @@
 /** One view of the four kinds of group. */
-import { groupBy, mapInSlices } from '../../../base/index.ts';
+import { mapInSlices } from '../../../base/index.ts';
 import {
   allGroupLags,
   allSucceeded,
@@ -22,7 +22,7 @@ import { failureOf } from './refusal.ts';
 
 /** Tasks have names such as `0_1`: the subtopology and the partition. */
 const tasksOf = (role: string, tasks: readonly string[] = []): Member['assignment'] =>
-  [...groupBy(tasks, (task) => task.slice(0, task.lastIndexOf('_')))].map(([subtopology, all]) => ({
+  [...Map.groupBy(tasks, (task) => task.slice(0, task.lastIndexOf('_')))].map(([subtopology, all]) => ({
     name: `${role} tasks of subtopology ${subtopology}`,
     partitions: all.map((task) => Number(task.slice(subtopology.length + 1))),
   }));
@@ -43,7 +43,7 @@ export const shownLag = ({ lag, atMost, isExact }: TotalLag): ShownLag => ({
 
 export function groupOf({ groupId: id, type: kind, state, assignor, members, partitions }: GroupLag): Group {
   // In a share group, several members read one partition.
-  const readers = groupBy(
+  const readers = Map.groupBy(
     members.flatMap(({ assignment, clientId }) => assignment.map((each) => ({ ...each, clientId }))),
     partitionName,
   );

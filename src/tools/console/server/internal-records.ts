@@ -1,8 +1,8 @@
 /** Shows the binary records of the brokers' own topics as JSON. */
-import { isError } from '../../../base/index.ts';
 import type { ConsumedRecord } from '../../../client/index.ts';
 import type { Select, ShownRecord } from '../../readable-records/index.ts';
 import { consumerOffsetsLog, shareGroupStateLog, transactionStateLog } from '../../../wire/messages/logs/index.ts';
+import { WireError } from '../../../wire/index.ts';
 
 /** With `stored`, key and value are JSON, and `stored` has their bytes. */
 export type ViewedRecord = ShownRecord & { readonly stored?: ConsumedRecord };
@@ -26,7 +26,7 @@ const ofCoordinator =
       if (record === undefined || !('key' in record)) return undefined;
       return { key: json({ type: record.type, ...record.key }), value: json(record.value) };
     } catch (error) {
-      if (isError(error, 'WireError')) return undefined;
+      if (error instanceof WireError) return undefined;
       throw error;
     }
   };

@@ -30,7 +30,7 @@ interface PageFile {
   readonly modifiedMs: number | undefined;
 }
 
-/** The built page, which is in dist/console, beside the folder of this bundle. */
+/** The built page, which is in dist/console, beside the folder of the chunks. */
 export class PageFiles {
   readonly #files = new Map<string, PageFile>();
 

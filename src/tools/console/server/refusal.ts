@@ -1,9 +1,9 @@
-import { isError } from '../../../base/index.ts';
 import { isKafkaError } from '../../../client/index.ts';
 import { Refusal } from '../../caller/index.ts';
-import type { RegistryRequestError } from '../../../services/serde/index.ts';
+import { RegistryRequestError } from '../../../services/serde/index.ts';
 import { ErrorCode, errorName, isRetriable } from '../../../wire/index.ts';
 import type { Failure } from '../api.ts';
+import { FilterError } from '../../readable-records/index.ts';
 
 export { Refusal };
 
@@ -32,12 +32,12 @@ export function failureOf(error: Error): Failure {
 }
 
 function kindOf(error: Error): Failure['kind'] {
-  if (isError<Refusal>(error, 'Refusal')) return error.kind;
-  if (isError<RegistryRequestError>(error, 'RegistryRequestError')) {
+  if (error instanceof Refusal) return error.kind;
+  if (error instanceof RegistryRequestError) {
     if (error.status === 401 || error.status === 403) return 'denied';
     return error.status === 404 ? 'missing' : error.status < 500 ? 'invalid' : 'gone';
   }
-  if (isError(error, 'FilterError')) return 'invalid';
+  if (error instanceof FilterError) return 'invalid';
   if (!isKafkaError(error)) return 'failed';
   if (errorName(error.code).endsWith('AUTHORIZATION_FAILED')) return 'denied';
   if (MISSING.includes(error.code)) return 'missing';

@@ -1,5 +1,4 @@
 /** Measures a cluster through Kafka's APIs, so that it works with any broker and shows only what the user may see. */
-import { isError } from '../../../base/index.ts';
 import {
   byPartition,
   describeLogDirs,
@@ -78,6 +77,6 @@ export async function measureTopics(
 
 /** Why the sample can lack groups; null if it has all that the user may see. */
 export const groupsGapIn = ({ groups }: Sample): string | null =>
-  isError(groups) ? `the groups cannot be listed: ${groups.message}` : (groups.error?.detail ?? null);
+  Error.isError(groups) ? `the groups cannot be listed: ${groups.message}` : (groups.error?.detail ?? null);
 
-export const groupsIn = ({ groups }: Sample): readonly GroupLag[] => (isError(groups) ? [] : groups.groups);
+export const groupsIn = ({ groups }: Sample): readonly GroupLag[] => (Error.isError(groups) ? [] : groups.groups);

@@ -1,4 +1,4 @@
-import { isError, mapInSlices, Slots, type Clock, type Timer } from '../../../base/index.ts';
+import { mapInSlices, Slots, type Clock, type Timer } from '../../../base/index.ts';
 import {
   byPartition,
   examineHealth,
@@ -191,7 +191,7 @@ export class Sampler {
       this.#plotted?.resets === resets && sample.atMs >= this.#plotted.sample.atMs ? this.#plotted.sample : undefined;
     if (before !== undefined && sample.atMs - before.atMs < MIN_RATE_MS) return;
     this.#plotted = { sample, resets };
-    const listed = isError(sample.groups) ? undefined : sample.groups;
+    const listed = Error.isError(sample.groups) ? undefined : sample.groups;
     const hasAllGroups = listed !== undefined && listed.error === undefined;
     const lags = new Map(groupsIn(sample).map(({ groupId, total }) => [groupId, total]));
     const summed = [...lags.values()].filter((total) => !isUntraced(total));

@@ -1,4 +1,4 @@
-import { groupBy, isError, Slots, systemClock, systemRandom } from '../../../base/index.ts';
+import { Slots, systemClock, systemRandom } from '../../../base/index.ts';
 import type { HttpClient } from '../../../adapters/http/index.ts';
 import type { ConsoleTarget } from '../target.ts';
 import { DeclaredSecrets } from './connect/declared-secrets.ts';
@@ -72,7 +72,7 @@ export class Sessions {
       entry.checkedMs = now;
       // A broker that does not answer is no reason to end the session.
       entry.checking = checkPassword(this.#target, entry.session.identity, VIEW_MS).catch((error: unknown) => {
-        if (isError<Refusal>(error, 'Refusal') && error.kind === 'signIn') this.#end(key);
+        if (error instanceof Refusal && error.kind === 'signIn') this.#end(key);
       });
     }
     await entry.checking;
@@ -92,7 +92,7 @@ export class Sessions {
     const now = systemClock.elapsed();
     this.#entries.set(key, { session, usedMs: now, checkedMs: now });
     if (this.#entries.size > MAX_SESSIONS) {
-      const byUser = groupBy([...this.#entries], ([, entry]) => entry.session.identity.user);
+      const byUser = Map.groupBy([...this.#entries], ([, entry]) => entry.session.identity.user);
       const most = [...byUser.values()].reduce((a, b) => (b.length > a.length ? b : a));
       this.#end(most[0]?.[0] ?? '');
     }

@@ -1,4 +1,4 @@
-/** Compares a cluster with contents files, for `ottla apply` and for a start on an existing folder. A bundle of its own. */
+/** Compares a cluster with contents files, for `ottla apply` and for a start on an existing folder. */
 import { messageOf, type Logger } from '../../../base/index.ts';
 import type { ContentsTarget } from '../../../launch/index.ts';
 import type { Session } from '../../commands/index.ts';

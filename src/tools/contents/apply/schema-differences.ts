@@ -1,5 +1,4 @@
-import { isError } from '../../../base/index.ts';
-import { subjectPath, type RegistryClient, type RegistryRequestError } from '../../../services/serde/index.ts';
+import { RegistryRequestError, subjectPath, type RegistryClient } from '../../../services/serde/index.ts';
 import { configPath, LATEST, levelAt, unlessMissing, type Registration, type Subject } from '../files/schemas.ts';
 import type { Wanted } from '../files/wanted.ts';
 import type { Cluster, Difference } from './difference.ts';
@@ -24,8 +23,7 @@ export async function schemaDifferences(cluster: Cluster, subjects: Wanted['subj
       .filter((each) => differences.get(each.subject)?.kind === 'change');
     const difference = await differenceOf(registry, subject, versions, changedFirst, change).catch(
       (error: unknown): Difference => {
-        if (!isError(error, 'RegistryRequestError') || (error as RegistryRequestError).status !== INVALID_SCHEMA)
-          throw error;
+        if (!(error instanceof RegistryRequestError) || error.status !== INVALID_SCHEMA) throw error;
         return { resource: `subject ${subject}`, kind: 'impossible', text: (error as Error).message };
       },
     );

@@ -1,6 +1,6 @@
-/** `ottla export`: the contents of any cluster as a file. A bundle of its own. */
+/** `ottla export`: the contents of any cluster as a file. */
 import { resolve } from 'node:path';
-import { counted, isError, writeReport } from '../../../base/index.ts';
+import { counted, writeReport } from '../../../base/index.ts';
 import { MAX_JSON_BYTES } from '../../../services/input/index.ts';
 import { DEFAULT_SCHEMAS_TOPIC, exactJson } from '../../../services/serde/index.ts';
 import { allSucceeded, describeTopics, SENT_BACK_TOPIC } from '../../../client/index.ts';
@@ -65,7 +65,7 @@ export async function exportCluster(session: Session, file: string | undefined, 
     text = textOf(Object.fromEntries(filled));
   } catch (error) {
     // Indentation can make the text longer than a string can be.
-    if (isError(error, 'RangeError')) checkSize(Infinity);
+    if (Error.isError(error) && error.name === 'RangeError') checkSize(Infinity);
     throw error;
   }
   checkSize(Buffer.byteLength(text));

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { counted, groupBy, Slots } from '../../../base/index.ts';
+import { counted, Slots } from '../../../base/index.ts';
 import {
   offsetsAt,
   readRanges,
@@ -56,7 +56,7 @@ export async function exportedRecords(
     select: (records: readonly ConsumedRecord[]) => Promise.resolve(records),
     stop: { aborted: false },
   };
-  const [slots, byTopic] = [new Slots(TOPICS_AT_ONCE), [...groupBy(ranges, ({ topic }) => topic)]];
+  const [slots, byTopic] = [new Slots(TOPICS_AT_ONCE), [...Map.groupBy(ranges, ({ topic }) => topic)]];
   // The sizes come first, because the records may not fit into memory.
   const sizes = await Promise.all(byTopic.map(([, own]) => slots.run(() => findLast(source, own, count, bytesOf))));
   checkSize(sizes.flatMap(({ newest }) => newest).reduce((sum, { kept }) => sum + kept, 0));
@@ -70,7 +70,7 @@ export async function exportedRecords(
       else records.push(await written(record, forms));
       if (reason === undefined) checkSize((bytes += exactJson(records.at(-1)).length));
     }
-    for (const [reason, { length }] of groupBy(reasons, String))
+    for (const [reason, { length }] of Map.groupBy(reasons, String))
       note(`Left out: ${counted(length, 'record')} of ${topic} that a start would refuse, because ${reason}.`);
     if (records.length > 0) exported.push([topic, records]);
   }

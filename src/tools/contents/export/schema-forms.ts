@@ -1,11 +1,12 @@
 /** How the keys and values with schemas stand in an export, and whether the exported topic would take them. */
-import { groupBy, isError } from '../../../base/index.ts';
 import type { ConsumedRecord } from '../../../client/index.ts';
 import {
   decodedJson,
+  DecodeError,
   parseExactJson,
   schemaHeaderOf,
   Serde,
+  UnusableSchemaError,
   type Decoded,
   type Encoder,
   type Part,
@@ -30,7 +31,7 @@ export class SchemaForms {
     this.#serde = new Serde(registry);
     this.#readBack = readBack;
     const versions = Object.entries(schemas).flatMap(([subject, all]) => all.map(({ id }) => ({ subject, id })));
-    this.#subjects = groupBy(versions, ({ id }) => id);
+    this.#subjects = Map.groupBy(versions, ({ id }) => id);
   }
 
   /** The properties of a key or value as JSON with its schema. Undefined unless a start makes the same bytes of them. */
@@ -72,7 +73,7 @@ export class SchemaForms {
     const decoded = await this.#serde
       .decode(bytes, schemaHeaderOf(headers, part), `${topic}-${part}`)
       .catch((error: unknown) => {
-        if (!isError(error, 'DecodeError', 'UnusableSchemaError')) throw error;
+        if (!(error instanceof DecodeError || error instanceof UnusableSchemaError)) throw error;
       });
     return decoded && this.#subjects.has(decoded.schemaId) ? decoded : undefined;
   }

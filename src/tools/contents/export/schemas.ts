@@ -1,5 +1,5 @@
-import { groupBy, isError, messageOf, Slots } from '../../../base/index.ts';
-import type { RegistryRequestError } from '../../../services/serde/index.ts';
+import { messageOf, Slots } from '../../../base/index.ts';
+import { RegistryRequestError } from '../../../services/serde/index.ts';
 import { readVersions, shortened, type SchemaVersion } from '../../clone/index.ts';
 import type { Session } from '../../commands/index.ts';
 import type { CompatibilityLevel, SchemaToRegister } from '../../target/index.ts';
@@ -16,7 +16,7 @@ export async function exportedSchemas(session: Session): Promise<Record<string, 
     // Only a failure of this first request means that the cluster has no registry.
     await registry.request('GET', '/subjects');
   } catch (error) {
-    const isDenied = isError<RegistryRequestError>(error, 'RegistryRequestError') && DENIED.includes(error.status);
+    const isDenied = error instanceof RegistryRequestError && DENIED.includes(error.status);
     if (isDenied || (await session.properties()).has('schema.registry.url')) throw error;
     note(`No schemas are exported: ${messageOf(error)}`);
     return {};
@@ -31,7 +31,7 @@ export async function exportedSchemas(session: Session): Promise<Record<string, 
   if (live.length > 0 && level !== undefined && level !== 'BACKWARD')
     note(`Left out: the registry's own compatibility level, ${level}. A start has BACKWARD for later versions.`);
   const slots = new Slots(SUBJECTS_AT_ONCE);
-  const entries = [...groupBy(live, ({ subject }) => subject)].map(async ([subject, versions]) => {
+  const entries = [...Map.groupBy(live, ({ subject }) => subject)].map(async ([subject, versions]) => {
     const compatibility = await slots.run(() => levelAt(registry, configPath(subject)));
     return [subject, versions.map((each, at) => entryOf(each, at === 0 ? compatibility : undefined, note))] as const;
   });

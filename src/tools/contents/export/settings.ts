@@ -1,5 +1,4 @@
 /** Topics, ACLs and quotas in the form of contents. */
-import { groupBy } from '../../../base/index.ts';
 import {
   allSucceeded,
   compareNames,
@@ -96,7 +95,7 @@ export async function exportedAcls(client: Client, note: Note): Promise<AclToCre
     note(
       'The ACLs turn on the authorizer of a start, and their users are not exported. Start with --secure to be a super user.',
     );
-  const joined = [...groupBy(rules, ({ rule }) => JSON.stringify(rule)).values()].map((all) => ({
+  const joined = [...Map.groupBy(rules, ({ rule }) => JSON.stringify(rule)).values()].map((all) => ({
     ...(all[0] as (typeof rules)[number]).rule,
     operations: all.map(({ operation }) => operation).sort(),
   }));

@@ -1,7 +1,6 @@
 /** Says in a message where a record of the contents was written. */
 
-/** Registered, because another bundle than the one that has read a file may load its records. */
-const SOURCE = Symbol.for('ottla.sourceOfRecords');
+const SOURCE = Symbol('source of records');
 
 type Source = (index: number) => string;
 

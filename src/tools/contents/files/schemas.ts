@@ -1,9 +1,9 @@
-import { decodeTextFile, isError } from '../../../base/index.ts';
+import { decodeTextFile } from '../../../base/index.ts';
 import {
   exactJson,
+  RegistryRequestError,
   subjectPath,
   type RegistryClient,
-  type RegistryRequestError,
   type SchemaType,
 } from '../../../services/serde/index.ts';
 import {
@@ -85,8 +85,7 @@ export const configPath = (subject: string): string => `/config/${encodeURICompo
 const NOT_FOUND = [40401, 40402, 40403, 40408];
 
 export function unlessMissing(error: unknown): undefined {
-  if (isError(error, 'RegistryRequestError') && NOT_FOUND.includes((error as RegistryRequestError).code))
-    return undefined;
+  if (error instanceof RegistryRequestError && NOT_FOUND.includes(error.code)) return undefined;
   throw error;
 }
 

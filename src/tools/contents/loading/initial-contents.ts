@@ -1,4 +1,3 @@
-/** The command loads this file as a bundle of its own. */
 import { systemRandom, type Logger } from '../../../base/index.ts';
 import { alterUsers, isKafkaError } from '../../../client/index.ts';
 import type { ContentsTarget, InitialContents } from '../../../launch/index.ts';
@@ -13,13 +12,13 @@ const CLUSTER_TIMEOUT_MS = 60_000;
 export async function loadContents(running: ContentsTarget, contents: InitialContents, logger: Logger): Promise<void> {
   const { sources, topics, users, compatibility } = contents;
   if (compatibility !== undefined) await setCompatibility(running, compatibility);
-  // A further bundle, because the code for records and schemas would slow the start of a container.
+  // Loaded later, because the code for records and schemas would slow the start of a container.
   if (sources.length > 0) await (await import('./fill.ts')).fillRunning(running, contents, logger);
   if (topics.length + users.length > 0)
     await withTargetOf(running, (target) => addFromVariables(target, contents, logger), CLUSTER_TIMEOUT_MS);
 }
 
-/** Asks the registry itself, because its client is in the bundle for records and schemas. */
+/** Asks the registry itself, because its client is loaded with the code for records and schemas. */
 async function setCompatibility({ schemaRegistry }: ContentsTarget, compatibility: string): Promise<void> {
   const request = {
     method: 'PUT',

@@ -1,5 +1,4 @@
 /** kafka-acls (Kafka's AclCommand). */
-import { groupBy } from '../../../base/index.ts';
 import { allSucceeded, createAcls, deleteAcls, describeAcls, type Client } from '../../../client/index.ts';
 import { AclOperation, AclPattern, AclPermission, AclResource, type Acl } from '../../../metadata/index.ts';
 import { connectToNodes, NO_ZOOKEEPER } from '../connecting.ts';
@@ -33,7 +32,7 @@ async function list(client: Client, options: AclOptions, session: Session): Prom
   const all = (await Promise.all(filters.map((filter) => describeAcls(client, filter)))).flat();
   const print = (acls: readonly Acl[]): void =>
     session.printAll(
-      [...groupBy(acls, resourceText)]
+      [...Map.groupBy(acls, resourceText)]
         .map(([resource, entries]) => `Current ACLs for resource \`${resource}\`:\n${entryLines(entries)}`)
         .sort(),
     );

@@ -1,9 +1,9 @@
 /** Print the records of the internal topics as JSON, without line ends (Kafka's CoordinatorRecordMessageFormatter). */
-import { isError } from '../../../base/index.ts';
 import { consumerOffsetsLog, shareGroupStateLog, transactionStateLog } from '../../../wire/messages/logs/index.ts';
 import { fail } from '../failures.ts';
 import { coordinatorJson, type Log } from '../java/coordinator-json.ts';
 import type { Formatter } from './formatter.ts';
+import { WireError } from '../../../wire/index.ts';
 
 const formatterOf =
   (log: Log, types: RegExp): Formatter =>
@@ -15,7 +15,7 @@ const formatterOf =
       const valueText = valueJson === undefined ? 'null' : `{"version":${version},"data":${valueJson}}`;
       pieces.push(Buffer.from(`{"key":{"type":${typeId},"data":${keyJson}},"value":${valueText}}`));
     } catch (error) {
-      if (!isError(error, 'WireError')) throw error;
+      if (!(error instanceof WireError)) throw error;
       fail(`Could not read record at offset ${offset} due to: ${error.message}`, 'java.lang.RuntimeException');
     }
   };

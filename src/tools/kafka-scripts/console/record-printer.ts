@@ -1,5 +1,4 @@
 /** What kafka-console-consumer and kafka-console-share-consumer have in common: the formatter, and when they end. */
-import { isError } from '../../../base/index.ts';
 import { asValue, isKafkaError, KafkaError, type ConsumedRecord } from '../../../client/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
 import { misuse, ScriptError } from '../failures.ts';
@@ -102,7 +101,7 @@ export class RecordPrinter {
       try {
         this.#formatter(record, pieces);
       } catch (error) {
-        if (!isError<ScriptError>(error, 'ScriptError')) throw error;
+        if (!(error instanceof ScriptError)) throw error;
         refused.add(record);
         const failure = new ScriptError(
           `${record.topic}-${record.partition}, offset ${record.offset}: ${error.message}`,

@@ -1,13 +1,17 @@
 import { basename } from 'node:path';
-import { isError, messageOf, type File } from '../../../base/index.ts';
+import { messageOf, type File } from '../../../base/index.ts';
 import { SegmentScan } from '../../../storage/index.ts';
+import { WireError } from '../../../wire/index.ts';
 import {
+  CorruptRecordError,
   frameAt,
   incrementSequence,
   MAX_DECOMPRESSED_BYTES,
   prepareCompression,
   RecordBatch,
   recordsOf,
+  RecordsTooLargeError,
+  UnsupportedCompressionError,
   type Record,
 } from '../../../wire/records/index.ts';
 import { fail } from '../failures.ts';
@@ -59,7 +63,7 @@ export async function dumpSegment(path: string, session: Session, options: DumpO
     }
     if (scan.problem !== undefined && maxBytes === Infinity) text += endOf(file, scan.problem.position, session);
   } catch (error) {
-    if (!isError(error, ...DAMAGE)) throw error;
+    if (!DAMAGE.some((kind) => error instanceof kind)) throw error;
     fail(`${path}: ${messageOf(error)}`, 'org.apache.kafka.common.errors.CorruptRecordException');
   } finally {
     file.close();
@@ -67,13 +71,7 @@ export async function dumpSegment(path: string, session: Session, options: DumpO
   }
 }
 
-const DAMAGE = [
-  'CorruptRecordError',
-  'CorruptCompressionError',
-  'UnsupportedCompressionError',
-  'RecordsTooLargeError',
-  'WireError',
-] as const;
+const DAMAGE = [CorruptRecordError, UnsupportedCompressionError, RecordsTooLargeError, WireError];
 
 /** Describes the bytes after the last batch. */
 function endOf(file: File, position: number, session: Session): string {

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/index.ts';
 import {
   allSucceeded,
   byTopic,
@@ -44,7 +43,7 @@ function offsetLines({ groupId, members, ...group }: GroupLag, isVerbose: boolea
   // Kafka leaves out the partitions that have neither a commit nor a member.
   const partitions = group.partitions.filter(({ committed, member }) => (committed ?? member) !== undefined);
   if (partitions.length === 0) return [];
-  const byMember = groupBy(partitions, ({ member }) => member?.memberId);
+  const byMember = Map.groupBy(partitions, ({ member }) => member?.memberId);
   const ordered = members.toSorted((one, other) => other.assignment.length - one.assignment.length);
   const rows = [...ordered, undefined].flatMap((member) => byMember.get(member?.memberId) ?? []);
   return table(rows, [

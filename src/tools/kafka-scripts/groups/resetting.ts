@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/index.ts';
 import {
   allSucceeded,
   describeGroups,
@@ -100,7 +99,10 @@ export async function strategiesIn(
     return () => strategy;
   }
   const path = options.required(flag);
-  const byGroup = groupBy(parseCsv(await session.lines(path), path, onlyGroupIn(options)), ({ groupId }) => groupId);
+  const byGroup = Map.groupBy(
+    parseCsv(await session.lines(path), path, onlyGroupIn(options)),
+    ({ groupId }) => groupId,
+  );
   return (groupId) => {
     const offsets = byGroup.get(groupId);
     return offsets && { to: 'offsets', offsets };

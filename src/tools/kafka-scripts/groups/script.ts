@@ -1,6 +1,4 @@
 /** kafka-consumer-groups (Kafka's ConsumerGroupCommand). */
-import { isError } from '../../../base/index.ts';
-import type { RE2JSSyntaxException } from 're2js';
 import { NO_ZOOKEEPER } from '../connecting.ts';
 import { scriptWithFlags } from '../script.ts';
 import { deleteSelectedGroups, deleteSelectedOffsets } from './deleting.ts';
@@ -33,12 +31,12 @@ export const kafkaConsumerGroups = scriptWithFlags({
 });
 
 async function validity(pattern: string): Promise<string> {
-  const { RE2JS } = await import('re2js');
+  const { RE2JS, RE2JSSyntaxException } = await import('re2js');
   try {
     RE2JS.compile(pattern);
     return 'valid';
   } catch (error) {
-    if (isError<RE2JSSyntaxException>(error, 'RE2JSSyntaxException')) return `invalid: ${error.getDescription()}`;
+    if (error instanceof RE2JSSyntaxException) return `invalid: ${error.getDescription()}`;
     throw error;
   }
 }

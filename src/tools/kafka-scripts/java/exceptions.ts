@@ -1,8 +1,7 @@
 /** Kafka's exceptions by error code (Kafka's Errors). Shell scripts search the output for their names and messages. */
-import { isError } from '../../../base/index.ts';
 import { isKafkaError } from '../../../client/index.ts';
 import { ErrorCode, errorName } from '../../../wire/index.ts';
-import type { ScriptError } from '../failures.ts';
+import { ScriptError } from '../failures.ts';
 
 /** Classes whose names do not follow from the names of their codes. */
 const IRREGULAR: Readonly<Record<number, string>> = {
@@ -49,7 +48,7 @@ export const messageOf = (error: Error): string =>
 /** `Throwable.toString`, the first line of a stack trace. Only the message, for a failure without a class. */
 export function exceptionText(error: Error): string {
   if (isKafkaError(error)) return `${exceptionClass(error.code)}: ${messageOf(error)}`;
-  return isError<ScriptError>(error, 'ScriptError') && error.exception !== undefined
+  return error instanceof ScriptError && error.exception !== undefined
     ? `${error.exception}: ${error.message}`
     : error.message;
 }

@@ -1,5 +1,4 @@
 /** The configs that limit copies between brokers (KIP-73) and between log directories (KIP-113). */
-import { groupBy } from '../../../base/index.ts';
 import {
   allSucceeded,
   alterConfigs,
@@ -43,7 +42,7 @@ export async function throttleCopies(
   topicIds: ReadonlyMap<string, string>,
   bytesPerSecond: number,
 ): Promise<void> {
-  const topics = [...groupBy(copies, ({ topic }) => topic)].map(([name, ofTopic]) => {
+  const topics = [...Map.groupBy(copies, ({ topic }) => topic)].map(([name, ofTopic]) => {
     const change = (config: string, side: 'sources' | 'destinations') => {
       const replicas = ofTopic.flatMap((copy) => copy[side].map((id) => `${copy.partition}:${id}`));
       return { operation: 'set', name: config, value: replicas.sort().join() } as const;

@@ -1,6 +1,6 @@
-import { isError, systemClock, within, type Clock, type Logger } from '../../../base/index.ts';
+import { systemClock, within, type Clock, type Logger } from '../../../base/index.ts';
 import type { HttpClient } from '../../../adapters/http/index.ts';
-import { checkCredentials, type Identity, type Refusal, type Target } from '../../caller/index.ts';
+import { checkCredentials, Refusal, type Identity, type Target } from '../../caller/index.ts';
 import { Caller, TIMEOUT_MS } from './caller.ts';
 import { CODE, ProxyError } from './errors.ts';
 import type { Instances } from './instances.ts';
@@ -74,7 +74,7 @@ export class Callers {
       try {
         identity = { ...identity, user: await checkCredentials(target, identity, TIMEOUT_MS) };
       } catch (error) {
-        if (isError<Refusal>(error, 'Refusal') && error.kind === 'signIn') void this.#end(key);
+        if (error instanceof Refusal && error.kind === 'signIn') void this.#end(key);
         throw error;
       }
     }

@@ -1,8 +1,8 @@
 /** The error codes of Confluent's REST Proxy. The first three digits of a code are its HTTP status, with one exception. */
-import { isError, messageOf } from '../../../base/index.ts';
+import { messageOf } from '../../../base/index.ts';
 import { isKafkaError, isMissingTopic } from '../../../client/index.ts';
-import type { Refusal } from '../../caller/index.ts';
-import { isUndecided, type RegistryRequestError } from '../../../services/serde/index.ts';
+import { Refusal } from '../../caller/index.ts';
+import { isUndecided, RegistryRequestError } from '../../../services/serde/index.ts';
 import { ErrorCode, errorName, isRetriable } from '../../../wire/index.ts';
 
 export const CODE = {
@@ -60,7 +60,7 @@ export const statusOf = (code: number): number =>
 export const errorBody = (error: unknown): ErrorBody => ({
   error_code: codeOf(error),
   message: messageOf(error),
-  ...(isError<ProxyError>(error, 'ProxyError') && error.fields),
+  ...(error instanceof ProxyError && error.fields),
 });
 
 const INVALID_SCHEMA = 42201;
@@ -76,10 +76,10 @@ const REFUSED: readonly number[] = [
 ];
 
 function codeOf(error: unknown): number {
-  if (isError<ProxyError>(error, 'ProxyError')) return error.code;
-  if (isError<Refusal>(error, 'Refusal'))
+  if (error instanceof ProxyError) return error.code;
+  if (error instanceof Refusal)
     return error.kind === 'signIn' ? CODE.notSignedIn : error.kind === 'gone' ? CODE.retriable : CODE.notOffered;
-  if (isError<RegistryRequestError>(error, 'RegistryRequestError')) {
+  if (error instanceof RegistryRequestError) {
     if (error.status === 401 || error.status === 403) return CODE.denied;
     return error.status >= 500 ? CODE.retriable : error.code === INVALID_SCHEMA ? CODE.badSchema : CODE.registryRefused;
   }
@@ -96,8 +96,8 @@ export function checking<T>(where: string, run: () => T): T {
   try {
     return run();
   } catch (error) {
-    if (isError(error, 'ProxyError')) throw error;
-    const code = isError(error) && isUndecided(error.cause) ? CODE.retriable : CODE.badData;
+    if (error instanceof ProxyError) throw error;
+    const code = Error.isError(error) && isUndecided(error.cause) ? CODE.retriable : CODE.badData;
     throw new ProxyError(code, `${where}: ${messageOf(error)}`);
   }
 }

@@ -1,4 +1,4 @@
-import { groupBy, Sequence, systemClock, systemRandom, within, type Slots } from '../../../base/index.ts';
+import { Sequence, systemClock, systemRandom, within, type Slots } from '../../../base/index.ts';
 import {
   allSucceeded,
   byPartition,
@@ -208,7 +208,7 @@ export class Instance {
     if (this.#source === undefined)
       throw new ProxyError(CODE.wrongState, 'the instance has neither a subscription nor an assignment');
     const { group, consumer: options } = this.settings;
-    const byTopic = groupBy(this.#source.partitions ?? [], ({ topic }) => topic);
+    const byTopic = Map.groupBy(this.#source.partitions ?? [], ({ topic }) => topic);
     return (this.#consumer = new Consumer(this.caller.client, {
       ...options,
       group: {

@@ -1,4 +1,3 @@
-/** This module is bundled into a separate file: see scripts/bundles.mjs. */
 import { every, type Clock, type Logger } from '../../../base/index.ts';
 import { UNAUTHORIZED, type HttpClient, type PlainRequest, type PlainResponse } from '../../../adapters/http/index.ts';
 import type { Target } from '../../caller/index.ts';

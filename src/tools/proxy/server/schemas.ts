@@ -1,16 +1,18 @@
 /** Finds and registers the schemas that requests name, with the rights of one caller. */
-import { isError, messageOf, systemClock } from '../../../base/index.ts';
+import { messageOf, systemClock } from '../../../base/index.ts';
 import {
   decodedJson,
+  DecodeError,
   idPath,
   parseExactJson,
+  RegistryRequestError,
   Serde,
   subjectPath,
   type RegistryClient,
-  type RegistryRequestError,
   type SchemaType,
 } from '../../../services/serde/index.ts';
 import { CODE, ProxyError } from './errors.ts';
+import { Refusal } from '../../caller/index.ts';
 
 /** A schema that has been found is used for this time without a further request, ms. */
 const KEEP_MS = 60_000;
@@ -83,7 +85,7 @@ export class Schemas {
       const decoded = await (await this.#current()).serde.decode(bytes, header, subject);
       if (decoded !== undefined) return decodedJson(decoded);
     } catch (error) {
-      if (isError(error, 'DecodeError')) return error;
+      if (error instanceof DecodeError) return error;
       throw error;
     }
     // The id may be registered later.
@@ -104,7 +106,9 @@ export class Schemas {
 }
 
 function asBadSchema(error: unknown): never {
-  throw isError(error, 'RegistryRequestError', 'Refusal') ? error : new ProxyError(CODE.badSchema, messageOf(error));
+  throw error instanceof RegistryRequestError || error instanceof Refusal
+    ? error
+    : new ProxyError(CODE.badSchema, messageOf(error));
 }
 
 async function load({ registry, serde }: Session, query: SchemaQuery): Promise<Schema> {
@@ -127,7 +131,7 @@ async function versionOf(
     const body = { schema: text, schemaType: type };
     // A lookup needs no right to register.
     return registry.request<Version>('POST', path, body).catch(async (error: unknown) => {
-      if (!isError<RegistryRequestError>(error, 'RegistryRequestError') || error.status !== 404) throw error;
+      if (!(error instanceof RegistryRequestError) || error.status !== 404) throw error;
       await registry.request('POST', `${path}/versions`, body);
       return registry.request<Version>('POST', path, body);
     });

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { fc } from '../../../../test/support/fast-check.ts';
-import { isError } from '../../../base/index.ts';
 import { buildBatch, openRecords, RecordBatch } from '../../../wire/records/index.ts';
 import { csvOf, parseColumns, parseFilter, partitionsOfKeys, sieveOf, type ShownRecord } from '../index.ts';
+import { FilterError } from './field-path.ts';
 
 const record = (key: string | null, value: string | null, headers: Record<string, string> = {}): ShownRecord => ({
   topic: 'orders',
@@ -190,7 +190,7 @@ test('any search is read or refused', async () => {
     try {
       return Array.isArray(found(search));
     } catch (error) {
-      return isError(error, 'FilterError');
+      return error instanceof FilterError;
     }
   };
   const property = fc.property(

@@ -181,9 +181,6 @@ const verbs = {
     const joined = { consumer, topic, commitOnLeave, received: [], fault: null };
     members.set(name, joined);
     const failed = (error) => (joined.fault ??= describe(error));
-    consumer.on('consumer:heartbeat:error', ({ error }) => {
-      if (error.findBy?.('apiId', 'FENCED_INSTANCE_ID')) failed(error);
-    });
     consumer.on('error', failed);
     joined.stream = await consumer.consume({ topics: [topic], mode: 'committed', fallbackMode: from });
     joined.stream.on('error', failed);
@@ -211,7 +208,6 @@ const verbs = {
     await member(name).consumer.close(true);
     members.delete(name);
   },
-  fault: async ({ member: name }) => member(name).fault,
 
   listGroups: async () => [...(await admin.listGroups()).keys()],
   async describeGroup({ group }) {

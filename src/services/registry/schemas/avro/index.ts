@@ -1,12 +1,12 @@
 /** Avro: schemas as org.apache.avro 1.12 reads, prints and compares them. */
-import { isError } from '../../../../base/index.ts';
 import type { ParsedSchema, SchemaProblem, SchemaTag, SchemaType, TagChanges } from '../schema-type.ts';
-import { avroIncompatibilities } from './compatibility.ts';
+import { AmbiguousFieldError, avroIncompatibilities } from './compatibility.ts';
 import { normalizeAvro } from './normalize.ts';
-import { AvroParser } from './parser.ts';
+import { AvroError, AvroParser } from './parser.ts';
 import { printAvro } from './printer.ts';
 import { avroTags, withAvroTags } from './tags.ts';
 import { fullNameOf, type AvroType } from './avro-type.ts';
+import { JsonSyntaxError } from '../../../schema-json/index.ts';
 
 export const avro: SchemaType = {
   name: 'AVRO',
@@ -16,7 +16,7 @@ export const avro: SchemaType = {
       const known = [...references.values()].map((reference) => fullNameOf(parser.parse(reference)));
       return new AvroSchema(parser.parse(text), known);
     } catch (error) {
-      if (isError(error, 'AvroError', 'JsonSyntaxError')) return { problem: error.message };
+      if (error instanceof AvroError || error instanceof JsonSyntaxError) return { problem: error.message };
       throw error;
     }
   },
@@ -48,7 +48,7 @@ class AvroSchema implements ParsedSchema {
     try {
       return avroIncompatibilities(this.#type, (writer as AvroSchema).#type);
     } catch (error) {
-      if (isError(error, 'AmbiguousFieldError'))
+      if (error instanceof AmbiguousFieldError)
         return [`Unexpected exception during compatibility check: ${error.message}`];
       throw error;
     }

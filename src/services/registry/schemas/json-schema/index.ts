@@ -1,14 +1,15 @@
 /** JSON Schema, drafts 4 to 2020-12. */
-import { isError } from '../../../../base/index.ts';
 import {
   Document,
   draftOf,
   isJsonObject,
+  JsonSyntaxError,
   parseJson,
   printDecimal,
   printJson,
   sortedJson,
   stringAt,
+  UnresolvedReferenceError,
   type Json,
   type JsonObject,
 } from '../../../schema-json/index.ts';
@@ -39,7 +40,8 @@ export const jsonSchema: SchemaType = {
       const problem = isNew ? schema.violation() : undefined;
       return problem === undefined ? schema : { problem };
     } catch (error) {
-      if (isError(error, 'JsonSyntaxError', 'UnresolvedReferenceError')) return { problem: error.message };
+      if (error instanceof JsonSyntaxError || error instanceof UnresolvedReferenceError)
+        return { problem: error.message };
       throw error;
     }
   },

@@ -1,5 +1,4 @@
 /** Protobuf schemas: proto2, proto3 and editions. */
-import { isError } from '../../../../base/index.ts';
 import {
   isProblem,
   type ParsedSchema,
@@ -22,6 +21,7 @@ import { toDescriptor } from './to-descriptor.ts';
 import { TypeNames } from './type-names.ts';
 import { definitionProblem, keyProblem, repeatedType } from './validation.ts';
 import { withoutExtensions } from './without-extensions.ts';
+import { ProtoSyntaxError } from './reader.ts';
 
 export const protobuf: SchemaType = {
   name: 'PROTOBUF',
@@ -34,7 +34,7 @@ export const protobuf: SchemaType = {
       const problem = isNew ? schema.violation() : undefined;
       return problem === undefined ? schema : { problem };
     } catch (error) {
-      if (isError(error, 'ProtoSyntaxError')) return { problem: `Could not parse Protobuf - ${error.message}` };
+      if (error instanceof ProtoSyntaxError) return { problem: `Could not parse Protobuf - ${error.message}` };
       throw error;
     }
   },
@@ -53,7 +53,7 @@ function readProto(text: string): ProtoFile {
   try {
     return parseProto(text);
   } catch (error) {
-    const descriptor = isError(error, 'ProtoSyntaxError') ? decodeDescriptor(text) : undefined;
+    const descriptor = error instanceof ProtoSyntaxError ? decodeDescriptor(text) : undefined;
     if (descriptor === undefined) throw error;
     // The printed text is parsed again to validate it, since a descriptor can contain names that are invalid in a .proto file.
     return parseProto(printProto(fromDescriptor(descriptor)));

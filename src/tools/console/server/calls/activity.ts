@@ -1,5 +1,4 @@
 /** What only Ottla's own brokers tell. They do not check rights for it, so a request of Kafka does that first. */
-import { groupBy } from '../../../../base/index.ts';
 import type { BrokerActivity } from '../../../../broker/index.ts';
 import { clusterRights, describeCluster } from '../../../../client/index.ts';
 import type { Handlers } from '../call.ts';
@@ -41,7 +40,7 @@ export const activityCalls: Handlers<'rebalances' | 'clients' | 'clientsGap'> = 
     if (!(await clusterRights(session.client))('Describe'))
       throw new Refusal('denied', 'no ACL allows Describe on the cluster');
     const connections = activity.flatMap(({ nodeId, connections }) => connections.map((each) => ({ ...each, nodeId })));
-    const clients = groupBy(connections, ({ clientId, software, principal, address }) =>
+    const clients = Map.groupBy(connections, ({ clientId, software, principal, address }) =>
       JSON.stringify([clientId, software, principal, address]),
     );
     return [...clients.values()].map((all) => {

@@ -1,4 +1,4 @@
-import { isError, occurrences } from '../../../../base/index.ts';
+import { occurrences } from '../../../../base/index.ts';
 import { allSucceeded, describeConfigs, NO_CONTROLLER } from '../../../../client/index.ts';
 import { configSource, isDeletingConfig } from '../../../../config/index.ts';
 import { ApiVersions } from '../../../../wire/messages/index.ts';
@@ -71,7 +71,7 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs'> = {
       ],
       isControllerSilent: health.problems.includes(NO_CONTROLLER),
       topicsGap,
-      groupsGap: isError(sample.groups) ? groupsGapIn(sample) : (groupsGap ?? groupsGapIn(sample)),
+      groupsGap: Error.isError(sample.groups) ? groupsGapIn(sample) : (groupsGap ?? groupsGapIn(sample)),
       brokers,
       topics: topics.length,
       partitions: topics.reduce((sum, topic) => sum + topic.partitions.length, 0),

@@ -1,5 +1,4 @@
 /** Kafka Connect. A worker knows no ACLs, so the rights on the cluster decide: Describe to look, and Alter to change. */
-import { isError } from '../../../../base/index.ts';
 import { clusterRights, compareNames } from '../../../../client/index.ts';
 import { exactJson, parseExactJson } from '../../../../services/serde/index.ts';
 import type { ConnectorCheck, ConnectorRow, ConnectorState } from '../../api.ts';
@@ -68,14 +67,14 @@ function editedOffsets(json: string, shownJson: string): unknown[] {
 }
 
 const unlessMissing = (error: unknown): undefined => {
-  if (isError<Refusal>(error, 'Refusal') && error.kind === 'missing') return undefined;
+  if (error instanceof Refusal && error.kind === 'missing') return undefined;
   throw error;
 };
 
 /** Runs a request whose error can quote a secret. */
 const scrubbing = <T>({ scrubbed }: Secrets, request: Promise<T>): Promise<T> =>
   request.catch((error: unknown) => {
-    throw isError<Refusal>(error, 'Refusal') ? new Refusal(error.kind, scrubbed(error.message)) : error;
+    throw error instanceof Refusal ? new Refusal(error.kind, scrubbed(error.message)) : error;
   });
 
 /** A new connector has no status for a moment. */

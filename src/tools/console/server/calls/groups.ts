@@ -1,4 +1,4 @@
-import { isError, mapInSlices, within } from '../../../../base/index.ts';
+import { mapInSlices, within } from '../../../../base/index.ts';
 import { diagnoseLag } from '../../../../client/index.ts';
 import type { Handlers } from '../call.ts';
 import { groupOf, readGroup } from '../group-kinds.ts';
@@ -11,7 +11,7 @@ const TREND = 30;
 export const groupCalls: Handlers<'groups' | 'groupsGap' | 'group' | 'diagnosis'> = {
   async groups({ client, sampler }) {
     const sample = await sampler.current();
-    if (isError(sample.groups)) throw sample.groups;
+    if (Error.isError(sample.groups)) throw sample.groups;
     return mapInSlices(client.clock, await sampler.groupRows(sample), (row) => ({
       ...row,
       trend: sampler.lagHistory(row.id, TREND).values,

@@ -1,4 +1,3 @@
-import { isError } from '../../../../base/index.ts';
 import { partitionsOf, Producer, recordCheckOf, type ProducerRecord } from '../../../../client/index.ts';
 import {
   chunksOf,
@@ -7,6 +6,7 @@ import {
   IdCheck,
   jsonIn,
   JsonSplitter,
+  OutdatedBytesError,
   readJsonRecord,
   type Item,
   type JsonRecord,
@@ -113,7 +113,7 @@ async function recordReader(
       if (key === given.key && value === given.value) return record;
       return await readJsonRecord(line, schemas, { key, value }, json);
     } catch (error) {
-      if (!isError(error, 'OutdatedBytesError')) throw error;
+      if (!(error instanceof OutdatedBytesError)) throw error;
       return readJsonRecord(line, schemas, ofTopic, json);
     }
   };
@@ -175,7 +175,7 @@ export async function importRecords(session: Session, options: Import, file: Buf
 
 /** The messages of `ottla produce` end with advice on its flags. */
 function withoutFlags(error: Error): never {
-  if (!isError(error, 'Error', 'OutdatedBytesError')) throw error;
+  if (!((Error.isError(error) && error.name === 'Error') || error instanceof OutdatedBytesError)) throw error;
   throw new Refusal(
     'invalid',
     error.message

@@ -1,5 +1,4 @@
 /** Tells the page which buttons to show. The brokers and the registry check each change again. */
-import { isError } from '../../../../base/index.ts';
 import {
   clusterRights,
   groupRights,
@@ -9,7 +8,7 @@ import {
   mayOnSomeTopic,
   topicRights,
 } from '../../../../client/index.ts';
-import type { RegistryRequestError } from '../../../../services/serde/index.ts';
+import { RegistryRequestError } from '../../../../services/serde/index.ts';
 import type { Calls } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import type { Session } from '../session.ts';
@@ -54,7 +53,7 @@ async function mayRegister(session: Session, subject: string): Promise<boolean> 
     await (await session.registry()).request('POST', `${pathOf(subject)}/versions`, {});
     return true;
   } catch (error) {
-    if (!isError<RegistryRequestError>(error, 'RegistryRequestError')) throw error;
+    if (!(error instanceof RegistryRequestError)) throw error;
     return error.status !== 401 && error.status !== 403;
   }
 }

@@ -1,11 +1,5 @@
-import { isError } from '../../../../base/index.ts';
 import { compareNames } from '../../../../client/index.ts';
-import {
-  latestVersions,
-  decodedJson,
-  subjectPath,
-  type RegistryRequestError,
-} from '../../../../services/serde/index.ts';
+import { latestVersions, decodedJson, RegistryRequestError, subjectPath } from '../../../../services/serde/index.ts';
 import type { SchemaVersion, SubjectRow } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import { failureOf, Refusal } from '../refusal.ts';
@@ -93,7 +87,7 @@ export const schemaCalls: Handlers<
     const config = await registry
       .request<{ readonly compatibilityLevel?: string }>('GET', `${configPathOf(input.subject)}?defaultToGlobal=true`)
       .catch((error: unknown) => {
-        if (!isError(error, 'RegistryRequestError')) throw error;
+        if (!(error instanceof RegistryRequestError)) throw error;
       });
     return { versions, compatibility: config?.compatibilityLevel ?? null };
   },
@@ -117,7 +111,7 @@ export const schemaCalls: Handlers<
     const { id } = await registry
       .request<Registered>('POST', `${pathOf(input.subject)}/versions`, schema)
       .catch(async (error: Error) => {
-        if (!isError<RegistryRequestError>(error, 'RegistryRequestError') || error.status !== 409) throw error;
+        if (!(error instanceof RegistryRequestError) || error.status !== 409) throw error;
         // With FULL, a registry names the version only if the new schema cannot read its data.
         for (const version of error.message.includes('{oldSchemaVersion:') ? [] : before.toReversed()) {
           const path = `/compatibility${pathOf(input.subject)}/versions/${version}`;

@@ -1,4 +1,4 @@
-import { groupBy, isError, within } from '../../../../base/index.ts';
+import { within } from '../../../../base/index.ts';
 import {
   allSucceeded,
   createPartitions,
@@ -28,13 +28,13 @@ export function figuresOf(sample: Sample, sampler: Sampler): TopicFigures[] {
   const lags = new Map<string, ShownLag>();
   const sizeOf = (lag: ShownLag | undefined): number => (lag === undefined ? -1 : (lag.atMost ?? Infinity));
   for (const group of groupsIn(sample))
-    for (const [topic, partitions] of groupBy(group.partitions, ({ topic }) => topic)) {
+    for (const [topic, partitions] of Map.groupBy(group.partitions, ({ topic }) => topic)) {
       const lag = shownLag(totalLag(partitions));
       if (sizeOf(lag) > sizeOf(lags.get(topic))) lags.set(topic, lag);
     }
   // A group that is missing or cannot be read may be the one that is furthest behind.
   const isKnown =
-    !isError(sample.groups) && [sample.groups, ...sample.groups.groups].every(({ error }) => error === undefined);
+    !Error.isError(sample.groups) && [sample.groups, ...sample.groups.groups].every(({ error }) => error === undefined);
   return sample.topics.map(({ name, partitions }) => ({
     name,
     offsets: sumOf(partitions.map(({ start, end }) => (start === null || end === null ? null : end - start))),
@@ -83,7 +83,7 @@ export const topicCalls: Handlers<
 
   async topicActivity({ sampler }, { topic: name }) {
     const sample = await sampler.current();
-    if (isError(sample.groups)) throw sample.groups;
+    if (Error.isError(sample.groups)) throw sample.groups;
     const rows = await sampler.groupRows(sample, name);
     // An unavailable group may read this topic.
     const groups = rows.filter(({ topics, members }) => topics.length > 0 || members === null);

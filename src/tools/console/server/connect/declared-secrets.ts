@@ -1,6 +1,6 @@
 /** Asks a worker which configs of a connector have the type PASSWORD. */
-import { isError, systemClock, within } from '../../../../base/index.ts';
-import type { Refusal } from '../refusal.ts';
+import { systemClock, within } from '../../../../base/index.ts';
+import { Refusal } from '../refusal.ts';
 import type { Config } from './secrets.ts';
 import { pathPart, type Ask } from './worker.ts';
 
@@ -41,7 +41,7 @@ export class DeclaredSecrets {
   /** The names of the configs that are, or can be, passwords. */
   async namesIn(ask: Ask, config: Config, validation?: Validation): Promise<string[]> {
     const ofClass = await ask<Definition[]>('GET', pluginPath(config)).catch((error: unknown) => {
-      if (isError<Refusal>(error, 'Refusal') && error.kind === 'missing') return [];
+      if (error instanceof Refusal && error.kind === 'missing') return [];
       throw error;
     });
     const validated = validation ?? (await within(systemClock, WAIT_MS, this.#validation(ask, config), undefined));
