@@ -44,6 +44,15 @@ function keepCachesAtExit(code: number): void {
   if (code === 0 && !process.argv.some((each) => /^(-h|--help)$/.test(each))) loader?.keepCaches();
 }
 
+// These run for long, so they can do without the compiled code of Node's modules. Their caches are written under the same flags.
+if (/^kafka-(console-|verifiable-|.*-perf-test)/.test(command)) {
+  // A larger young generation would keep the dead buffers of records longer.
+  setV8Flag('--semi-space-growth-factor=1');
+  setV8Flag('--no-parallel-scavenge');
+}
+// It reads the metadata of all partitions several times, and V8 would let the heap grow to four times its live objects.
+if (command === 'clone') setV8Flag('--heap-growing-percent=50');
+
 if (startsBroker) {
   compileAddressTest();
   systemClock.after(SETTLED_MS, settle);

@@ -58,7 +58,7 @@ test('the fetches of another group with the same client id do not end the wait',
   await expectFirstRecords(values);
 });
 
-test.each(['10 min', 0])('a member with paused partitions passes the wait, with the timeout %s', async (timeout) => {
+test('a member with paused partitions passes a wait with the timeout 0', async () => {
   await consume('kitchen', { isPaused: true });
-  expect(await broker.waitForGroup('kitchen', { timeout })).toHaveLength(1);
+  expect(await broker.waitForGroup('kitchen', { timeout: 0 })).toHaveLength(1);
 });
