@@ -1,5 +1,5 @@
 /** Reads compose files with their variables, `include` and `extends` (Compose Specification). compat-tests/tools/compose compares it with Compose. */
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import type * as v from 'valibot';
 import { decodeTextFile, diskFileSystem, isFileError, messageOf } from '../../base/index.ts';
 import { parseYaml, type YamlDocument } from '../../adapters/yaml/index.ts';
@@ -14,6 +14,7 @@ import {
   pathIn,
   SERVICE,
   TAGS,
+  unknownKeysOf,
   without,
   withoutTags,
   type Definition,
@@ -78,6 +79,19 @@ export function readProject(files: readonly string[], environment: Variables): P
     variables,
     services: servicesOf(model, variables, (path) => reader.text(path), files.join(', ')),
   };
+}
+
+/** In the order in which Compose looks for them. */
+const OVERRIDE_FILES = ['compose', 'docker-compose'].flatMap((name) => [`${name}.override.yml`, `${name}.override.yaml`]);
+
+/** What `docker compose` reads without `--file`, if that begins with this file. */
+export function filesWithoutFlag(file: string, variables: Variables): string[] {
+  const listed = variables['COMPOSE_FILE']?.split(variables['COMPOSE_PATH_SEPARATOR'] || delimiter) ?? [];
+  const [first, ...others] = listed.filter(Boolean).map((each) => resolve(dirname(file), each));
+  if (first !== undefined) return first === resolve(file) ? [file, ...others] : [file];
+  const isDefault = /^(docker-)?compose\.ya?ml$/.test(basename(file));
+  const override = isDefault ? OVERRIDE_FILES.map((name) => join(dirname(file), name)).find(isAccessible) : undefined;
+  return override === undefined ? [file] : [file, override];
 }
 
 /** A folder of that name is a virtual environment of Python. */
@@ -174,7 +188,8 @@ class Reader {
     const service = JSON.parse(JSON.stringify(written), (_, value: unknown) =>
       typeof value === 'string' ? attempt(problems, () => interpolate(value, scope, file), '') : value,
     ) as typeof written;
-    const own = { ...definitionOf(service, folder), unset: [...scope.unset], problems };
+    const unknownKeys = unknownKeysOf(document.services[name] ?? {});
+    const own = { ...definitionOf(service, folder), unset: [...scope.unset], problems, unknownKeys };
     // An included file has its own variables.
     if (Array.isArray(service.environment))
       for (const variable of Object.keys(own.environment)) own.environment[variable] ??= variables[variable] ?? null;

@@ -47,6 +47,24 @@ export const SERVICE = v.object({
 });
 type Written = v.InferOutput<typeof SERVICE>;
 
+/** The other keys of a service in the Compose Specification. They concern only its container. */
+const WITHOUT_EFFECT = new Set(
+  `annotations attach blkio_config cap_add cap_drop cgroup cgroup_parent cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period
+  cpu_rt_runtime cpu_shares cpus cpuset credential_spec develop device_cgroup_rules devices dns dns_opt dns_search domainname expose
+  external_links extra_hosts gpus group_add init ipc isolation label_file labels logging mac_address mem_limit mem_reservation
+  mem_swappiness memswap_limit oom_kill_disable oom_score_adj pid pids_limit platform pre_stop privileged pull_policy read_only restart
+  runtime security_opt shm_size stdin_open stop_grace_period stop_signal storage_opt sysctls tmpfs tty ulimits use_api_socket user
+  userns_mode uts`.split(/\s+/),
+);
+
+/** The keys of a service that Ottla does not know, with their values as JSON. */
+export const unknownKeysOf = (service: object): Record<string, string> =>
+  Object.fromEntries(
+    Object.entries(service)
+      .filter(([key]) => !Object.hasOwn(SERVICE.entries, key) && !WITHOUT_EFFECT.has(key) && !key.startsWith('x-'))
+      .map(([key, value]) => [key, JSON.stringify(value)]),
+  );
+
 const sources = v.nullish(
   v.record(v.string(), v.nullable(v.object({ file: text, content: text, environment: text }))),
   {},
@@ -98,6 +116,7 @@ export function definitionOf(service: Written, folder: string) {
     configs: byTarget('/', service.configs),
     unset: [] as string[],
     problems: [] as string[],
+    unknownKeys: {} as Record<string, string>,
   };
 }
 export type Definition = ReturnType<typeof definitionOf>;

@@ -26,12 +26,18 @@ export function namedHosts({ environment, program }: Service): Set<string> {
 
 export const namesOfHost = ({ aliases, hostname }: Service): string[] => [...aliases, ...(hostname ? [hostname] : [])];
 
+/** A database often takes its password from the file that has the addresses for the application, which is built. */
+function withoutSharedVariables(service: Service): Service {
+  const own = Object.entries(service.environment).filter(([name]) => !service.sharedVariables.includes(name));
+  return service.isBuilt ? service : { ...service, environment: Object.fromEntries(own) };
+}
+
 /** Those of `services` that neither depend on one of `absent` nor name its address, not even through others. */
 export function independentOf(absent: readonly Service[], services: readonly Service[]): Service[] {
   const missing = new Set(absent.flatMap(namesOfHost));
   let rest = inStartOrder(services).map((service) => ({
     service,
-    needs: [...service.dependencies.keys(), ...namedHosts(service)],
+    needs: [...service.dependencies.keys(), ...namedHosts(withoutSharedVariables(service))],
   }));
   for (let count = 0; count !== rest.length;) {
     count = rest.length;

@@ -12,6 +12,8 @@ export type Role = 'kafka' | 'redpanda' | 'registry' | 'proxy' | 'zookeeper' | '
 
 const KAFKA_IMAGE =
   /(^|\/)(apache\/kafka(-native)?|confluentinc\/(cp-(enterprise-)?kafka|cp-server|confluent-local)|bitnami\w*\/kafka|wurstmeister\/kafka|ottla)$/;
+/** A mirror can keep an image under its own path. Only Confluent uses these names. */
+const OF_CONFLUENT = /(^|\/)(cp-(enterprise-)?kafka|cp-server|confluent-local|cp-schema-registry)$/;
 /** Applications have variables that begin with KAFKA_ too, but not these. */
 const OF_BROKERS = /^KAFKA_(CFG_)?((ADVERTISED_)?LISTENERS|ADVERTISED_HOST_NAME|PROCESS_ROLES)$/;
 
@@ -33,7 +35,8 @@ const COMPATIBILITY_LEVEL = /^(NONE|(BACKWARD|FORWARD|FULL)(_TRANSITIVE)?)$/;
 
 function partsOf(image: string): { readonly repository: string; readonly tag: string } {
   const [, repository = '', tag = ''] = /^(.*?)(?::([^:/@]*))?(?:@.*)?$/.exec(image) ?? [];
-  return { repository, tag };
+  const ofConfluent = OF_CONFLUENT.test(repository) ? `confluentinc/${repository.split('/').at(-1)}` : undefined;
+  return { repository: ofConfluent ?? repository, tag };
 }
 
 export const isKnownImage = ({ image }: Service): boolean => KAFKA_IMAGE.test(partsOf(image).repository);
@@ -46,7 +49,7 @@ export const ignoredVariables = (service: Service): string[] =>
 
 /** The configs for the tag and the variables of a schema registry. */
 export function registryConfigsOf({ image, environment }: Service): Map<string, string> {
-  const release = /^\d+(\.\d+)?/.exec(/confluentinc|bitnami/.test(image) ? partsOf(image).tag : '')?.[0];
+  const release = /^\d+(\.\d+)?/.exec(/confluentinc|bitnami/.test(partsOf(image).repository) ? partsOf(image).tag : '')?.[0];
   const origins = environment[`${HTTP_SERVICES.registry.prefix}${ORIGINS}`];
   const configs = [
     [registryConfigs.release, release],
@@ -142,7 +145,12 @@ export function releaseOf(
   hasZooKeeper: boolean,
 ): { readonly release: string; readonly note?: string } {
   const ofTag = releaseOfTag(service);
-  if (ofTag === undefined) return { release: hasZooKeeper ? '3.9' : LATEST_RELEASE };
+  if (ofTag === undefined) {
+    const [release, { tag }] = [hasZooKeeper ? '3.9' : LATEST_RELEASE, partsOf(service.image)];
+    const isUnread = roleOf(service) === 'kafka' && !isKnownImage(service) && /^v?\d+\.\d/.test(tag);
+    const note = `Ottla does not know which Apache Kafka the tag ${tag} of this image has, and imitates ${release}; --as chooses another`;
+    return { release, ...(isUnread && { note }) };
+  }
   const wanted = ofTag.join('.');
   if (RELEASES.includes(wanted)) return { release: wanted };
   const release = ofTag[0] < 3 ? '2.8' : LATEST_RELEASE;

@@ -24,7 +24,9 @@ export interface ServiceOptions {
 const FLAG = '--with-services';
 /** In a group of its own, a process gets no Ctrl-C from the terminal. */
 const OWN_GROUP = { detached: process.platform !== 'win32' };
-const CONTAINERS = v.array(v.object({ Service: v.string(), State: v.string(), ExitCode: v.number() }));
+const CONTAINERS = v.array(v.object({ Service: v.string(), State: v.string(), ExitCode: v.number(), Labels: v.optional(v.string(), '') }));
+/** The label of a container of `docker compose run`, which is listed under its service. */
+const ONE_OFF = /(^|,)com\.docker\.compose\.oneoff=True(,|$)/;
 
 /** Returns the lines of its output. Throws UnusableConfigError. */
 function outputOf([program = '', ...args]: readonly string[]): string[] {
@@ -39,7 +41,7 @@ function containersOf(compose: readonly string[]): v.InferOutput<typeof CONTAINE
   const text = lines[0]?.startsWith('[') === true ? lines.join('') : `[${lines.join()}]`;
   const result = v.safeParse(v.pipe(v.string(), v.parseJson(), CONTAINERS), text);
   return result.success
-    ? result.output
+    ? result.output.filter(({ Labels }) => !ONE_OFF.test(Labels))
     : refuse(FLAG, 'needs Docker Compose 2 or newer, which lists containers as JSON');
 }
 

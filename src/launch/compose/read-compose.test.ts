@@ -522,6 +522,41 @@ describe('the start tells of', () => {
     ]);
   });
 
+  test.each([
+    [{ 'docker-compose.override.yaml': 'services: { db: { image: postgres } }' }, 'docker-compose.override.yaml'],
+    [{ '.env': 'COMPOSE_FILE=compose.yaml:dev.yaml', 'dev.yaml': 'services: { db: { image: postgres } }' }, 'dev.yaml'],
+  ])('the further file of docker compose up, which --with-services reads too: %j', async (files, name) => {
+    const { others, lines } = await read({ kafka: kafka() }, { files, options: { withServices: true } });
+    expect(others).toMatchObject({ names: ['db'], files: [expect.any(String), expect.stringContaining(name)] });
+    expect(lines.at(-1)).toMatch(/^Also read, as by docker compose: /);
+  });
+
+  test('only the services that are built as clients of the address in a shared env_file', async () => {
+    const services = {
+      kafka: kafka(),
+      redis: { image: 'redis', env_file: 'dev.env' },
+      shop: { build: '.', env_file: 'dev.env' },
+      ui: { image: 'ui', env_file: 'ui.env' },
+    };
+    const files = { 'dev.env': 'BROKERS=kafka:9092', 'ui.env': 'BROKERS=kafka:9092' };
+    expect((await read(services, { files })).others.names).toEqual(['redis']);
+  });
+
+  test('the unknown keys of services that concern Kafka, and refuses one that would change it', async () => {
+    const db = { image: 'postgres', pre_start: [{ command: 'migrate' }] };
+    const shop = (command: string): object => ({ image: 'shop', depends_on: ['kafka'], pre_start: [{ command }] });
+    const services = { db, shop: shop('migrate'), kafka: kafka({}, { restart: 'always', 'x-team': 'shop' }) };
+    expect((await read(services)).warnings).toEqual(['shop: Ottla does not know the key pre_start, so it has no effect']);
+    await expect(read({ kafka: kafka(), shop: shop('kafka-topics.sh --create') })).rejects.toThrow('commands of pre_start');
+  });
+
+  test("the release of a mirror's image, or that its tag is not understood", async () => {
+    const withImage = (name: string): Promise<Composition> =>
+      read({ kafka: kafka({}, { image: `registry.example.com/platform/${name}` }) });
+    expect(await withImage('cp-kafka:7.4.0')).toMatchObject({ clusters: [{ release: '3.4' }], warnings: [] });
+    expect((await withImage('broker:2.1.0')).warnings).toEqual([expect.stringContaining('the tag 2.1.0')]);
+  });
+
   test('the registry that runs, and refuses an unknown compatibility level', async () => {
     const withLevel = (level: string): object => ({
       kafka: kafka(),

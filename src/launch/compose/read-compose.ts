@@ -4,11 +4,10 @@ import { parseOrigin } from '../../adapters/http/index.ts';
 import { IMITATED_RELEASE, protocolsOf, splitList, type Properties } from '../../config/index.ts';
 import { STANDARD_AUTHORIZER } from '../../security/authorization/index.ts';
 import { refuse, type Variables } from '../container/variables.ts';
-import { isAccessible } from '../plan/folders.ts';
 import type { StartOptions } from '../plan/start-options.ts';
 import { ZOOKEEPER } from '../plan/start-settings.ts';
 import type { InitialContents, RunningBrokers } from '../running.ts';
-import { readProject } from './compose-file.ts';
+import { filesWithoutFlag, readProject } from './compose-file.ts';
 import { volumeFolderOf, type StoredBroker } from './data-folders.ts';
 import { completingOf, independentOf, isAwaited, inStartOrder, namedHosts, namesOfHost } from './dependencies.ts';
 import { publishedAs } from './host-listeners.ts';
@@ -103,6 +102,7 @@ const UNENFORCED_ACLS = {
   KAFKA_AUTHORIZER_CLASS_NAME: STANDARD_AUTHORIZER,
   KAFKA_SUPER_USERS: 'User:ANONYMOUS',
 };
+const CHANGING_PROGRAM = /\b(kafka-(topics|configs|acls|console-producer)|rpk|kcat|kafkacat)\b/;
 const PREPARING = /kafka-(configs|acls|console)|\b(rpk|kcat|kafkacat)\b|topic|^\S*(init|setup|create)/i;
 /** Variables of the registry and the proxy that only connect them, are for Java, or are for CORS. */
 const OF_PLUMBING =
@@ -110,12 +110,16 @@ const OF_PLUMBING =
 
 /** Rejects with UnusableConfigError. */
 export async function readCompose(
-  files: readonly string[],
+  named: readonly string[],
   options: StartOptions,
   environment: Variables,
 ): Promise<Composition> {
+  const ofNamed = readProject(named, environment);
+  const usual = filesWithoutFlag(named[0] ?? '', ofNamed.variables);
+  // With other files than `docker compose up` has, Compose would replace the developer's containers.
+  const files = options.withServices === true && named.length === 1 ? usual : named;
   const file = files.join(', ');
-  const project = readProject(files, environment);
+  const project = files.length === named.length ? ofNamed : readProject(files, environment);
   const { variables } = project;
   const services = await withTraces(project.services);
   const profiles = splitList(variables['COMPOSE_PROFILES'] ?? '');
@@ -184,6 +188,7 @@ export async function readCompose(
   );
   const dependent = unused.filter((each) => !independent.includes(each));
   for (const each of rest.filter(isInit)) for (const text of unsetNotes(each)) note(notes, each, text);
+  for (const each of new Set([...ofKafka, ...dependent])) checkKeys(each, notes);
   const line = (some: readonly Service[], text: (names: string) => string): string[] =>
     some.length === 0 ? [] : [text(namesOf(some))];
   return {
@@ -234,18 +239,22 @@ export async function readCompose(
           ({ name, program, problems }) =>
             `Not run: the command of ${name}: ${problems[0] ?? shortened(program.join(' '))}`,
         ),
-      ...unreadOverrides(files).map((each) => `Not read: ${each}; to apply it, add --compose ${each}`),
+      ...files.slice(named.length).map((each) => `Also read, as by docker compose: ${each}`),
+      ...usual
+        .filter((each) => !files.some((other) => resolve(other) === resolve(each)))
+        .map((each) => `Not read: ${each}; to apply it, add --compose ${each}`),
     ],
     warnings: [...notes].map(([text, names]) => `${[...names].join(', ')}: ${text}`),
   };
 }
 
-/** `docker compose` reads such a file by itself, unless `-f` names the files. */
-const unreadOverrides = (files: readonly string[]): string[] =>
-  files
-    .filter((file) => /(^|[/\\])(docker-)?compose\.ya?ml$/.test(file))
-    .flatMap((file) => ['yml', 'yaml'].map((ending) => file.replace(/ya?ml$/, `override.${ending}`)))
-    .filter((each) => isAccessible(each) && !files.some((file) => resolve(file) === resolve(each)));
+/** Throws UnusableConfigError for an unknown key with a program that can change Kafka. */
+function checkKeys(service: Service, notes: Notes): void {
+  for (const [key, value] of Object.entries(service.unknownKeys))
+    if (CHANGING_PROGRAM.test(value))
+      refuse(`${service.name}:`, `Ottla does not run the commands of ${key}: move them to a service of their own, or use --contents`);
+    else note(notes, service, `Ottla does not know the key ${key}, so it has no effect`);
+}
 
 function readNodes(services: readonly Service[], options: StartOptions, environment: Variables): Node[] {
   const own = Object.fromEntries(Object.entries(environment).filter(([name]) => name.startsWith('OTTLA_')));

@@ -26,6 +26,8 @@ export interface Service {
   /** The names under which other containers reach it. */
   readonly aliases: readonly string[];
   readonly environment: Variables;
+  /** The names of the variables that it has only from an `env_file` of several services. */
+  readonly sharedVariables: readonly string[];
   readonly ports: readonly PublishedPort[];
   /** By paths in the container. */
   readonly mounts: ReadonlyMap<string, Mount>;
@@ -45,6 +47,8 @@ export interface Service {
   readonly unset: readonly string[];
   /** Why parts of it could not be read. */
   readonly problems: readonly string[];
+  /** With their values as JSON. */
+  readonly unknownKeys: Readonly<Record<string, string>>;
   /** That of its main command, after `withTraces`. */
   readonly trace?: Trace | undefined;
 }
@@ -78,6 +82,7 @@ export function servicesOf(
 ): Service[] {
   let portCount = 0;
   const links = Object.values(model.services).flatMap((each) => each.links.map((link) => link.split(':')));
+  const envFiles = Map.groupBy(Object.values(model.services).flatMap((each) => each.env_file), ({ path }) => path);
   return Object.entries(model.services).map(([name, service]) => {
     const problems = [...service.problems];
     const scope = { variables, unset: new Set(service.unset) };
@@ -104,6 +109,9 @@ export function servicesOf(
       ...service.links.map((each) => each.replace(/:.*/, '')),
       /^service:(.*)/.exec(service.network_mode ?? '')?.[1] ?? [],
     ];
+    const environment = environmentOf(service, scope, readText, problems);
+    const ownFiles = service.env_file.filter(({ path }) => envFiles.get(path)?.length === 1);
+    const own = environmentOf({ ...service, env_file: ownFiles }, { variables, unset: new Set() }, readText, []);
     return {
       name,
       image: service.image ?? '',
@@ -115,7 +123,8 @@ export function servicesOf(
         ...Object.values(service.networks).map((each) => each?.aliases ?? []),
         ...links.map(([linked, alias]) => (linked === name && alias) || []),
       ].flat(),
-      environment: environmentOf(service, scope, readText, problems),
+      environment,
+      sharedVariables: Object.keys(environment).filter((each) => !Object.hasOwn(own, each)),
       ports: distinct.flatMap(({ length, target, port, host }) =>
         Array.from({ length }, (_, at) => ({ target: target + at, port: port && port + at, host })),
       ),
@@ -134,6 +143,7 @@ export function servicesOf(
       profiles: [...new Set(service.profiles)],
       unset: [...scope.unset],
       problems,
+      unknownKeys: service.unknownKeys,
     };
   });
 }
