@@ -320,7 +320,7 @@ describe('with a schema', () => {
   ])('of type %s, numbers stay exact, copies keep their bytes, and edits are not lost', async (schemaType, schema) => {
     await register('one-value', schemaType, schema);
     const { err } = await run('produce one --value-schema', { input: `${value}\n{"id":"x","price":"1"}` });
-    expect(err).toMatch(/line 2: the value does not fit .*id.*\n.*1 record was sent/);
+    expect(err).toMatch(/line 2: .*id.* \(the value does not fit .*\n.*1 record was sent/);
     expect(await consumed('one --value 740993')).toBe(value);
     const json = await out('consume one --json');
     await out('produce copy --json', json);

@@ -82,7 +82,10 @@ export function readProject(files: readonly string[], environment: Variables): P
 }
 
 /** In the order in which Compose looks for them. */
-const OVERRIDE_FILES = ['compose', 'docker-compose'].flatMap((name) => [`${name}.override.yml`, `${name}.override.yaml`]);
+const OVERRIDE_FILES = ['compose', 'docker-compose'].flatMap((name) => [
+  `${name}.override.yml`,
+  `${name}.override.yaml`,
+]);
 
 /** What `docker compose` reads without `--file`, if that begins with this file. */
 export function filesWithoutFlag(file: string, variables: Variables): string[] {

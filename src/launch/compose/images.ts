@@ -49,7 +49,9 @@ export const ignoredVariables = (service: Service): string[] =>
 
 /** The configs for the tag and the variables of a schema registry. */
 export function registryConfigsOf({ image, environment }: Service): Map<string, string> {
-  const release = /^\d+(\.\d+)?/.exec(/confluentinc|bitnami/.test(partsOf(image).repository) ? partsOf(image).tag : '')?.[0];
+  const release = /^\d+(\.\d+)?/.exec(
+    /confluentinc|bitnami/.test(partsOf(image).repository) ? partsOf(image).tag : '',
+  )?.[0];
   const origins = environment[`${HTTP_SERVICES.registry.prefix}${ORIGINS}`];
   const configs = [
     [registryConfigs.release, release],

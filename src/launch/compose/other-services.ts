@@ -24,7 +24,9 @@ export interface ServiceOptions {
 const FLAG = '--with-services';
 /** In a group of its own, a process gets no Ctrl-C from the terminal. */
 const OWN_GROUP = { detached: process.platform !== 'win32' };
-const CONTAINERS = v.array(v.object({ Service: v.string(), State: v.string(), ExitCode: v.number(), Labels: v.optional(v.string(), '') }));
+const CONTAINERS = v.array(
+  v.object({ Service: v.string(), State: v.string(), ExitCode: v.number(), Labels: v.optional(v.string(), '') }),
+);
 /** The label of a container of `docker compose run`, which is listed under its service. */
 const ONE_OFF = /(^|,)com\.docker\.compose\.oneoff=True(,|$)/;
 

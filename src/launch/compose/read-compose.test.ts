@@ -546,8 +546,12 @@ describe('the start tells of', () => {
     const db = { image: 'postgres', pre_start: [{ command: 'migrate' }] };
     const shop = (command: string): object => ({ image: 'shop', depends_on: ['kafka'], pre_start: [{ command }] });
     const services = { db, shop: shop('migrate'), kafka: kafka({}, { restart: 'always', 'x-team': 'shop' }) };
-    expect((await read(services)).warnings).toEqual(['shop: Ottla does not know the key pre_start, so it has no effect']);
-    await expect(read({ kafka: kafka(), shop: shop('kafka-topics.sh --create') })).rejects.toThrow('commands of pre_start');
+    expect((await read(services)).warnings).toEqual([
+      'shop: Ottla does not know the key pre_start, so it has no effect',
+    ]);
+    await expect(read({ kafka: kafka(), shop: shop('kafka-topics.sh --create') })).rejects.toThrow(
+      'commands of pre_start',
+    );
   });
 
   test("the release of a mirror's image, or that its tag is not understood", async () => {

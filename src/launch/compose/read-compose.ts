@@ -252,7 +252,10 @@ export async function readCompose(
 function checkKeys(service: Service, notes: Notes): void {
   for (const [key, value] of Object.entries(service.unknownKeys))
     if (CHANGING_PROGRAM.test(value))
-      refuse(`${service.name}:`, `Ottla does not run the commands of ${key}: move them to a service of their own, or use --contents`);
+      refuse(
+        `${service.name}:`,
+        `Ottla does not run the commands of ${key}: move them to a service of their own, or use --contents`,
+      );
     else note(notes, service, `Ottla does not know the key ${key}, so it has no effect`);
 }
 

@@ -82,7 +82,10 @@ export function servicesOf(
 ): Service[] {
   let portCount = 0;
   const links = Object.values(model.services).flatMap((each) => each.links.map((link) => link.split(':')));
-  const envFiles = Map.groupBy(Object.values(model.services).flatMap((each) => each.env_file), ({ path }) => path);
+  const envFiles = Map.groupBy(
+    Object.values(model.services).flatMap((each) => each.env_file),
+    ({ path }) => path,
+  );
   return Object.entries(model.services).map(([name, service]) => {
     const problems = [...service.problems];
     const scope = { variables, unset: new Set(service.unset) };

@@ -24,6 +24,9 @@ interface Judged {
   readonly isProven: boolean;
 }
 
+/** The start of a subject in a context, such as `:.test:`. */
+const CONTEXT = /^:\.[^:]+:/;
+
 /** Whether a subject has existed since a write, was registered after it, or was deleted after it. */
 type SubjectState = 'exists' | 'later' | 'deleted';
 
@@ -101,12 +104,15 @@ export class Encodings {
       );
       if (listed === undefined) throw new Error('it does not respond');
       const subjects = new Set(listed);
+      const inContexts = Map.groupBy(listed, (each) => each.replace(CONTEXT, ''));
       const times = this.#subjectTimes();
       for (const { range, batch } of held)
         for (const part of PARTS) {
-          const subject = `${range.topic.name}-${part}`;
+          const plain = `${range.topic.name}-${part}`;
+          const [only, other] = inContexts.get(plain) ?? [];
+          const subject = (other === undefined && !times.has(plain) ? only : undefined) ?? plain;
           const state = stateAt(range.request.atMs, subjects.has(subject), times.get(subject));
-          if (state !== undefined) await this.#checkBatch(range, batch, part, state);
+          if (state !== undefined) await this.#checkBatch(range, batch, { part, subject }, state);
         }
     } catch (error) {
       this.#report.blind('wrong-encoding', `the schema registry could not be used: ${messageOf(error)}`);
@@ -121,21 +127,33 @@ export class Encodings {
   }
 
   /** The rule of a topic with validation. JSON without an id passes only where the topic's configs allow it. */
-  async #checkOf(topic: string, part: Part): ReturnType<Validator['check']> {
+  async #checkOf(topic: string, part: Part, context: string | undefined): ReturnType<Validator['check']> {
     const current = this.#brokers.current();
     const overrides = current.image().configs.of(ConfigResourceType.topic, topic);
     const own = partRules(topic, this.#brokers.settings().config, overrides)[part];
     const needsId = own.needsId || !own.checksContent;
-    return (await current.validator()).check({ ...own, needsId, checksContent: true });
+    return (await current.validator()).check({
+      ...own,
+      contextPrefix: context ?? own.contextPrefix,
+      needsId,
+      checksContent: true,
+    });
   }
 
-  async #checkBatch(range: WrittenRange, batch: RecordBatch, part: Part, state: SubjectState): Promise<void> {
+  async #checkBatch(
+    range: WrittenRange,
+    batch: RecordBatch,
+    { part, subject }: { readonly part: Part; readonly subject: string },
+    state: SubjectState,
+  ): Promise<void> {
     const { topic, partition, request } = range;
-    const subject = `${topic.name}-${part}`;
-    const misfitOf = await this.#checkOf(topic.name, part);
+    const context = CONTEXT.exec(subject)?.[0];
+    const misfitOf = await this.#checkOf(topic.name, part, context);
     for (const cursor = cursorOf(batch); cursor.next();) {
       const { offset, [part]: bytes } = cursor;
-      const misfit = bytes && judged(await misfitOf(bytes, schemaHeaderOf(cursor.headers(), part)));
+      const found = bytes ? await misfitOf(bytes, schemaHeaderOf(cursor.headers(), part)) : undefined;
+      // A context can have the subjects of another cluster, whose topic has the same name.
+      const misfit = context !== undefined && found?.kind === 'no id' ? undefined : judged(found);
       // The schemas of a deleted subject can be gone.
       if (!misfit || (state === 'deleted' && !misfit.isProven)) continue;
       const isProven = misfit.isProven && state !== 'later';

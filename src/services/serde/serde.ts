@@ -93,7 +93,7 @@ function encoderWith(name: string, type: SchemaType, prefix: Buffer, encode: Ret
       bytes.set(payload, prefix.length);
       return bytes;
     } catch (cause) {
-      throw new Error(`the value does not fit ${name}: ${(cause as Error).message}`, { cause });
+      throw new Error(`${(cause as Error).message} (the value does not fit ${name})`, { cause });
     }
   };
   return Object.assign(encoder, { type });

@@ -418,6 +418,14 @@ describe('wrong-encoding', () => {
     expect(await messagesAfter('bills', framed(2, '{}'))).toMatch(/does not fit .*drink/);
     expect(await messagesAfter('orders', framed(9, '\x06tea'))).toMatch(/may not fit .*not registered/);
     expect(await messagesAfter('orders', framed(2, '{"drink":"tea"}'))).toMatch(/may not fit .*belongs to bills-value/);
+    await fetch(`${started.schemaRegistryUrl}/subjects/:.eu:trips-value/versions`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify(JSON_SCHEMA),
+    });
+    expect(await messagesAfter('trips', framed(1, '{"drink":"tea"}'))).toBe('');
+    expect(await messagesAfter('trips', 'tea')).toBe('');
+    expect(await messagesAfter('trips', framed(1, '{}'))).toMatch(/does not fit the subject :.eu:trips-value.*drink/);
     await started.clear();
     await started.produce('orders', 'a poison pill of the test');
     expect(await kindsOf(started)).toEqual([]);
