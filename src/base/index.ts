@@ -25,7 +25,7 @@ export { isoDurationMs, milliseconds } from './duration.ts';
 export { asError, messageOf } from './errors.ts';
 export { EventLoopDelay, eventLoopTimes } from './event-loop-delay.ts';
 export { every } from './every.ts';
-export { attempt, diskFileSystem, writeReport } from './disk-file-system.ts';
+export { diskFileSystem, writeReport } from './disk-file-system.ts';
 export { readUnsized, streamOfFile } from './file-stream.ts';
 export {
   FileError,
@@ -66,7 +66,7 @@ export { laterTurn, nextTurn } from './next-turn.ts';
 export { nextTick } from './node-globals.ts';
 export { occurrences } from './occurrences.ts';
 export { PausableClock } from './pausable-clock.ts';
-export { renewPrivateFolder, writePrivateFiles } from './private-files.ts';
+export { renewPrivateFolder, replaceWithoutSync, writePrivateFiles } from './private-files.ts';
 export { NEAR_FILE_LIMIT } from './descriptor-reserve.ts';
 export { diskTraffic, openFileLimit, processStatus } from './process-status.ts';
 export { systemProcesses, type Processes, type RunningProcess } from './processes.ts';
@@ -90,4 +90,5 @@ export { printable } from './printable.ts';
 export { isBun } from './runtime.ts';
 export { startInBackground, type ReadySignal } from './background.ts';
 export { appendTo, keepBounded, olderPartOf } from './log-file.ts';
-export { FILE_MODE } from './disk-directories.ts';
+export { folderId, realPath } from './path-identity.ts';
+export { instantText, isInstant } from './instant.ts';

@@ -1,9 +1,8 @@
 /** Finds projects in the user's state folder. A project is known by the identity of its folder, so it can be renamed. */
-import { existsSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join } from 'node:path';
-import { isFileError } from '../base/index.ts';
-import { namesIn, Project } from './project.ts';
-import { folderId, realPath, type ProjectRecord } from './record.ts';
+import { folderId, isFileError, realPath } from '../base/index.ts';
+import { exists, namesIn, Project } from './project.ts';
+import type { ProjectRecord } from './record.ts';
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
@@ -78,7 +77,7 @@ export async function nearestProject(
     if (record && (record.service ?? (await project?.running()))) return project;
     if (record !== undefined && (prefersFailedStart || record.dataFolders.length > 0)) failed ??= project;
     if (failed !== undefined && prefersFailedStart) return failed;
-    if (dirname(folder) === folder || existsSync(join(folder, '.git'))) return failed;
+    if (dirname(folder) === folder || exists(join(folder, '.git'))) return failed;
   }
 }
 

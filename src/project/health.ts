@@ -1,8 +1,7 @@
 /** Whether a project's broker can take a record, and whether each of its services answers. */
-import type { ClientRequest, RequestOptions } from 'node:http';
 import { join } from 'node:path';
 import { diskFileSystem, holdProcess, isFileError, sleep, systemClock, systemRandom } from '../base/index.ts';
-import { formatAddress } from '../adapters/http/index.ts';
+import { answersHttp, formatAddress } from '../adapters/http/index.ts';
 import { NodeClient, type NodeUnavailableError } from '../adapters/network/index.ts';
 import { connectOf } from '../client/index.ts';
 import { ApiVersions } from '../wire/messages/index.ts';
@@ -12,7 +11,7 @@ import type { ProjectRecord, ProjectService } from './record.ts';
 const ANSWER_MS = 5_000;
 const WAIT_MS = 20;
 
-export interface Health {
+interface Health {
   readonly silentBrokers: readonly string[];
   /** The URLs of HTTP interfaces. */
   readonly silentServices: readonly string[];
@@ -37,7 +36,7 @@ export async function healthOf(service: ProjectService, dataFolders: readonly st
   };
   const [silentBrokers, silentServices] = await Promise.all([
     failing(brokers, brokerAnswers),
-    failing(servicesOf(service), serviceAnswers),
+    failing(servicesOf(service), (url) => answersHttp(url, ANSWER_MS)),
   ]);
   return {
     silentBrokers: silentBrokers.map(formatAddress),
@@ -74,9 +73,6 @@ function isFull(folder: string): boolean {
   }
 }
 
-/** To demand a certificate of the client is an answer too. */
-const demandsCertificate = (error: Error): boolean => /certificate/.test(error.message);
-
 /** ApiVersions needs no password. */
 async function brokerAnswers({ hasTls, ...address }: ProjectService['brokers'][number]): Promise<boolean> {
   const tls = Object.entries({ 'security.protocol': 'SSL', 'enable.ssl.certificate.verification': 'false' });
@@ -87,26 +83,11 @@ async function brokerAnswers({ hasTls, ...address }: ProjectService['brokers'][n
     await node.versionOf(ApiVersions, { timeoutMs: ANSWER_MS });
     return true;
   } catch (error) {
-    return hasTls && ((error as NodeUnavailableError).reason === 'closed' || demandsCertificate(error as Error));
+    // To demand a certificate of the client is an answer too.
+    return (
+      hasTls && ((error as NodeUnavailableError).reason === 'closed' || /certificate/.test((error as Error).message))
+    );
   } finally {
     node.close();
   }
-}
-
-/** A listener loads its code before it answers or shakes hands, so a refusal is an answer too. The request has no secret. */
-function serviceAnswers(url: string): Promise<boolean> {
-  const http = process.getBuiltinModule(url.startsWith('https:') ? 'node:https' : 'node:http') as {
-    request(url: string, options: RequestOptions & { readonly rejectUnauthorized: boolean }): ClientRequest;
-  };
-  return new Promise((answers) => {
-    const sent = http.request(url, { method: 'HEAD', agent: false, timeout: ANSWER_MS, rejectUnauthorized: false });
-    const end = (isAnswer: boolean): void => {
-      answers(isAnswer);
-      sent.destroy();
-    };
-    sent.on('socket', (socket) => socket.on('secureConnect', () => end(true)));
-    sent.on('response', ({ statusCode = 500 }) => end(statusCode < 500));
-    sent.on('timeout', () => end(false)).on('error', (error) => end(demandsCertificate(error)));
-    sent.end();
-  });
 }

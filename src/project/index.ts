@@ -1,6 +1,6 @@
 /** A project is the folder in which `ottla start` was called. This module finds its broker, and tells it from other clusters. */
 export { allProjects, nearestProject, projectAt, runningProjects } from './finding.ts';
-export { healthOf, problemsIn, servicesOf, settled, type Health } from './health.ts';
+export { healthOf, problemsIn, servicesOf, settled } from './health.ts';
 export { DETACHED_VARIABLE, Project, WATCH_MS } from './project.ts';
-export { folderId, movedTo, realPath, type ProjectRecord, type ProjectService } from './record.ts';
+export { movedTo, type ProjectRecord, type ProjectService } from './record.ts';
 export { checkDefaultCluster, DEFAULT_BROKER, ownCluster, ProjectError } from './unnamed-cluster.ts';

@@ -1,12 +1,10 @@
 /** The files of one project in the state folder. Its broker runs as long as it holds the lock, so a kill or a reboot leaves nothing to clean up. */
-import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
-  attempt,
   diskFileSystem,
-  FILE_MODE,
   holdProcess,
   isFileError,
+  replaceWithoutSync,
   sleep,
   systemClock,
   type DirectoryLock,
@@ -27,9 +25,18 @@ const RETRY_MS = 5;
 const GATE_MS = 10_000;
 const LOCK_OF_BROKER = /^broker\d+$/;
 
+/** False also for a path that this user may not reach. */
+export function exists(path: string): boolean {
+  try {
+    return diskFileSystem.info(path) !== undefined;
+  } catch {
+    return false;
+  }
+}
+
 export function namesIn(folder: string): string[] {
   try {
-    return readdirSync(folder);
+    return diskFileSystem.list(folder);
   } catch {
     return [];
   }
@@ -75,10 +82,8 @@ export class Project {
 
   /** Needs the lock. No sync, because that would slow the start. */
   write(record: ProjectRecord): void {
-    const path = join(this.state, RECORD);
-    attempt('write', path, () => writeFileSync(`${path}.tmp`, JSON.stringify(record), { mode: FILE_MODE }));
-    diskFileSystem.rename(`${path}.tmp`, path);
-    attempt('write', path, () => writeFileSync(join(this.state, SPARE), '', { mode: FILE_MODE }));
+    replaceWithoutSync(join(this.state, RECORD), JSON.stringify(record));
+    diskFileSystem.open(join(this.state, SPARE), { create: true }).close();
   }
 
   /** The record of the broker that is starting or running. */
@@ -121,7 +126,7 @@ export class Project {
   }
 
   isStopRequested(record: ProjectRecord): boolean {
-    return existsSync(this.#stopPath(record));
+    return exists(this.#stopPath(record));
   }
 
   /** A broker does this at a clean end, which it can report in no other way on a full disk. */

@@ -1,5 +1,4 @@
 /** What `ottla start` leaves in the user's state folder for the other commands. */
-import { realpathSync, statSync } from 'node:fs';
 
 interface Address {
   readonly host: string;
@@ -45,28 +44,6 @@ export interface ProjectRecord {
   readonly dataFlags?: Readonly<Record<string, string>>;
   readonly dataFolders: readonly string[];
   readonly exitCode?: number | undefined;
-}
-
-/** Resolves symbolic links and, on Windows, the letter case. A path that does not exist stays as it is. */
-export function realPath(path: string): string {
-  try {
-    return realpathSync.native(path);
-  } catch {
-    return path;
-  }
-}
-
-/**
- * Stays when a folder is renamed, and differs for a copy and for a new folder at the same path. Undefined for a missing folder, and
- * on a file system without times of creation, because inodes are reused.
- */
-export function folderId(path: string): string | undefined {
-  try {
-    const { ino, birthtimeNs } = statSync(path, { bigint: true });
-    return birthtimeNs > 0n ? `${ino}-${birthtimeNs}` : undefined;
-  } catch {
-    return undefined;
-  }
 }
 
 /** Changes each path in the project's former folder. */

@@ -45,6 +45,7 @@ test.each([
     records: { o: [{ value: { at }, schema: true }] },
   });
   expect(await countOf(started, { value: { at: new Date('2026-03-01T12:00:00.000Z') } })).toBe(1);
+  expect(await countOf(started, { value: { at: Temporal.Instant.from('2026-03-01T13:00+01:00') } })).toBe(1);
   expect(await countOf(started, { value: { at: new Date('2026-03-01T12:00:00.001Z') } })).toBe(0);
 });
 
@@ -63,7 +64,7 @@ describe.each(Object.entries(SCHEMAS))('%s', (_, schema) => {
     expect(await countOf(started, { value: { kg: undefined } })).toBe(0);
     expect(await countOf(started, { schema: 'o-key' })).toBe(0);
     await expect(started.produce('o', { value: { ...value, kg: 'heavy' }, schema: true })).rejects.toThrow(
-      /o-value.*kg/,
+      /^.?kg.*o-value/,
     );
   });
 

@@ -6,3 +6,4 @@ export { sendsPlainPasswords, UNAUTHORIZED, type HttpClient, type HttpSecurity }
 export { readHttpSettings, withPort, type HttpSettings } from './http-settings.ts';
 export type { PlainRequest, PlainResponse } from './plain-response.ts';
 export { readBody } from './request-body.ts';
+export { answersHttp } from './probe.ts';

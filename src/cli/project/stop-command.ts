@@ -1,7 +1,7 @@
 import { join, resolve } from 'node:path';
 import { Command } from 'commander';
-import { diskFileSystem, sleep, systemClock } from '../../base/index.ts';
-import { folderId, type Project, type ProjectRecord } from '../../project/index.ts';
+import { diskFileSystem, folderId, sleep, systemClock } from '../../base/index.ts';
+import type { Project, ProjectRecord } from '../../project/index.ts';
 import { DEFAULT_DATA_DIR, ownFoldersOf } from '../../launch/index.ts';
 import { NOT_RUNNING, onProject, say } from './action.ts';
 import { refuseUsed, wipeFolders } from './wipe.ts';

@@ -1,7 +1,6 @@
 /** What a start depends on, so that a later call can say what differs. */
 import { join, resolve } from 'node:path';
-import { diskFileSystem, isFileError } from '../../base/index.ts';
-import { realPath } from '../../project/index.ts';
+import { diskFileSystem, isFileError, realPath } from '../../base/index.ts';
 import { isSecretConfig } from '../../config/index.ts';
 import type { Contents } from '../../tools/target/index.ts';
 import type { Composition } from '../compose/read-compose.ts';

@@ -1,5 +1,5 @@
-import { isInside, shellWord } from '../../base/index.ts';
-import { realPath, runningProjects, servicesOf, type ProjectService } from '../../project/index.ts';
+import { isInside, realPath, shellWord } from '../../base/index.ts';
+import { runningProjects, servicesOf, type ProjectService } from '../../project/index.ts';
 import { ListenError } from '../../server/index.ts';
 import { LogDirectoryError } from '../../storage/index.ts';
 

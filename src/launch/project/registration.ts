@@ -3,11 +3,13 @@ import { dirname, isAbsolute, join } from 'node:path';
 import {
   diskFileSystem,
   every,
+  folderId,
   holdProcess,
   isFileError,
   isInside,
   keepBounded,
   olderPartOf,
+  realPath,
   sleep,
   systemClock,
   type ReadySignal,
@@ -15,13 +17,11 @@ import {
 import { formatUrl } from '../../adapters/http/index.ts';
 import {
   DETACHED_VARIABLE,
-  folderId,
   healthOf,
   movedTo,
   problemsIn,
   Project,
   projectAt,
-  realPath,
   settled,
   WATCH_MS,
   type ProjectRecord,

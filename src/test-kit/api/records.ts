@@ -48,7 +48,7 @@ export type RecordMatch =
       Partial<Record<'decodedKey' | 'decodedValue' | 'keySchemaId' | 'schemaId' | 'decodeError', unknown>> & {
         readonly partition?: number | AsymmetricMatcher;
         readonly offset?: number | AsymmetricMatcher;
-        readonly timestamp?: number | string | Date | AsymmetricMatcher;
+        readonly timestamp?: number | string | Date | { readonly epochMilliseconds: number } | AsymmetricMatcher;
         /** A condition in addition to the other properties. It gets only the records that have them. */
         readonly where?: RecordPredicate;
       })

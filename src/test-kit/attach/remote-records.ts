@@ -1,6 +1,6 @@
 /** Converts records and matches to the JSON of the control API, and evaluates the parts of a match that JSON cannot carry. */
 import { types } from 'node:util';
-import { randomUuid, systemRandom } from '../../base/index.ts';
+import { randomUuid, systemRandom, isInstant } from '../../base/index.ts';
 import { isPlainObject } from '../../services/serde/index.ts';
 import type { ReceivedRecord, RecordMatch, RecordProperties, RecordToProduce } from '../api/index.ts';
 import { bytesComparison, passes, valueComparison } from '../records/comparing.ts';
@@ -134,7 +134,8 @@ export class Predicates {
     if (content === undefined) return null;
     return mapLeaves(content, (wanted) => {
       if (wanted === undefined) return this.#add('unset', wanted);
-      if (!isAsymmetric(wanted) && !types.isRegExp(wanted) && !types.isDate(wanted)) return base64Of(wanted);
+      if (!isAsymmetric(wanted) && !types.isRegExp(wanted) && !types.isDate(wanted) && !isInstant(wanted))
+        return base64Of(wanted);
       const [ofValue, ofBytes] = [valueComparison('', wanted), bytesComparison('', wanted)];
       return this.#add(types.isRegExp(wanted) ? 'pattern' : 'value', wanted, ({ value }) => {
         const isText = isStored && wanted === content && typeof value === 'string';

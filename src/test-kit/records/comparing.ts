@@ -1,6 +1,6 @@
 /** Compares keys, values and headers with what a test expects. */
 import { types } from 'node:util';
-import { parseTime, withoutByteOrderMark } from '../../base/index.ts';
+import { parseTime, withoutByteOrderMark, isInstant } from '../../base/index.ts';
 import {
   exactJson,
   inFormOf,
@@ -93,6 +93,14 @@ function formComparison(path: string, wanted: unknown, absent: null | undefined)
   if (numberText(wanted) !== undefined) return by((actual) => isNumber(actual, wanted));
   // NaN and infinities, which JSON would turn into null.
   if (typeof wanted === 'number') return by((actual) => Object.is(actual, wanted));
+  if (isInstant(wanted))
+    return by((actual) => {
+      try {
+        return typeof actual === 'string' && wanted.equals(actual);
+      } catch {
+        return false;
+      }
+    });
   if (types.isDate(wanted))
     return by(
       (actual) =>

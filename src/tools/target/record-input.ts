@@ -1,5 +1,6 @@
 /** Reads the properties that records to produce and matches have in common. */
 import { types } from 'node:util';
+import { isInstant } from '../../base/index.ts';
 import * as v from 'valibot';
 import { bytesOfBase64, checkedTime, isPlainObject, type SchemaChoice } from '../../services/serde/index.ts';
 import type { RecordProperties, RecordSchema } from './api/index.ts';
@@ -106,7 +107,13 @@ export function isSummaryOf(headers: RecordProperties['headers'], list: readonly
 
 export function timestampOf(time: unknown): number {
   const ms =
-    typeof time === 'string' ? checkedTime(time, { allowsLocal: true }) : types.isDate(time) ? time.getTime() : time;
+    typeof time === 'string'
+      ? checkedTime(time, { allowsLocal: true })
+      : types.isDate(time)
+        ? time.getTime()
+        : isInstant(time)
+          ? time.epochMilliseconds
+          : time;
   if (!Number.isSafeInteger(ms))
     throw new Error(`the timestamp ${String(time)} is not a time or a whole number of milliseconds`);
   return ms as number;

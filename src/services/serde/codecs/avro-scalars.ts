@@ -1,5 +1,6 @@
 /** Converts the values of Avro's types that contain no other types. */
 import { types } from 'node:util';
+import { instantText } from '../../../base/index.ts';
 import {
   bytesOfBase64,
   checkedText,
@@ -22,9 +23,9 @@ export type Form = 'plain' | 'standard' | 'default';
 export type Convert = (value: unknown, form: Form) => unknown;
 
 export const isTimeText = (value: unknown): boolean =>
-  typeof value === 'string' ? !/^-?\d+$/.test(value) : types.isDate(value);
+  typeof value === 'string' ? !/^-?\d+$/.test(value) : instantText(value) !== undefined;
 
-const textOfDate = (value: unknown): unknown => (types.isDate(value) ? value.toISOString() : value);
+const textOfDate = (value: unknown): unknown => instantText(value) ?? value;
 
 /** Such as `20260201` and `20260201120000`. */
 const COMPACT_DATE = /^(19|20)\d\d(0[1-9]|1[0-2])(0[1-9]|[12]\d|3[01])(\d{6})?$/;

@@ -1,5 +1,6 @@
 /** Converts between users' values and those of avsc. */
 import { isDate } from 'node:util/types';
+import { isInstant } from '../../../base/index.ts';
 import type { Type, types } from 'avsc';
 import { annotated, plainOf } from '../annotated.ts';
 import type { Codec, SchemaSource } from '../codec.ts';
@@ -182,7 +183,7 @@ function normalized(type: Type, part: unknown): unknown {
   if (kind === 'record' && hasFields(part)) return mapValues(part, (each, name) => normalizedField(type, name, each));
   const value = attempt(() => fromAvro(type, toAvro(type, part))) ?? part;
   // A date names no branch, and matches any ISO text for its instant.
-  return isDate(part) && takesText(type) && String(plainOf(value)).endsWith('Z') ? part : value;
+  return (isDate(part) || isInstant(part)) && takesText(type) && String(plainOf(value)).endsWith('Z') ? part : value;
 }
 
 /** Undefined stands for the default of the field. */

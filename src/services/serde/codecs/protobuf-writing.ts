@@ -1,5 +1,5 @@
 /** Converts users' values to the messages of protobufjs. A value is ProtoJSON or a decoded one, and can have dates, bytes and bigints. */
-import { types } from 'node:util';
+import { instantText } from '../../../base/index.ts';
 import protobuf, { type Enum, type Field, type MapField, type Type } from 'protobufjs';
 import protojson from 'protobufjs/ext/protojson.js';
 import { UNDECODED_BYTES, UNKNOWN_FIELDS } from '../annotated.ts';
@@ -214,7 +214,7 @@ export const singleWriterOf = cached((field: Field): Write => {
   if (resolvedType !== null) return enumWriter(field, resolvedType);
   if (type === 'bytes') return bytesOfBase64;
   if (type === 'string')
-    return (value) => checkedText(typeof value === 'object' && types.isDate(value) ? value.toISOString() : value);
+    return (value) => checkedText(typeof value === 'object' ? (instantText(value) ?? value) : value);
   if (type === 'float' || type === 'double')
     return (value) => floatOf(typeof value === 'string' ? (tryExactJson(value) ?? value) : value, type);
   if (type !== 'bool') return integerWriter(type);

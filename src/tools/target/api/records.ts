@@ -42,7 +42,7 @@ export type RecordToProduce =
         /** By default, the partition that Kafka's clients choose for the key, or 0 without a key. */
         readonly partition?: number;
         /** Milliseconds since 1970, or a time such as `2026-01-31T12:00:00Z`. By default, the broker's time. */
-        readonly timestamp?: number | string | Date;
+        readonly timestamp?: number | string | Date | { readonly epochMilliseconds: number };
       });
 
 /** The position of a stored record. */
