@@ -8,3 +8,6 @@ const SHORT_ESCAPES: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\
  */
 export const printable = (text: string): string =>
   text.replace(UNPRINTABLE, (each) => SHORT_ESCAPES[each] ?? `\\u${each.charCodeAt(0).toString(16).padStart(4, '0')}`);
+
+/** Like `printable`, but keeps line ends and tabs. */
+export const printableLines = (text: string): string => text.replaceAll('\r\n', '\n').replace(/[^\n\t]+/g, printable);

@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import { isLoopback, systemClock } from '../base/index.ts';
 import { sendsPlainPasswords } from '../adapters/http/index.ts';
-import type * as Commands from '../tools/commands/index.ts';
+import { UsageError, defineOn } from '../tools/commands/index.ts';
 import type { Properties } from '../config/index.ts';
 import { DEFAULT_CONSOLE_PORT, listenForBrowsers, openLog } from '../launch/index.ts';
 import { consoleOptions } from './console-options.ts';
@@ -29,8 +29,7 @@ export const passwordMechanisms = (given: Properties): string[] => [
 export const hasPlainPasswords = (given: Properties): boolean =>
   sendsPlainPasswords(given.get('security.protocol'), [given.get('sasl.mechanism')?.toUpperCase() ?? '']);
 
-/** @param commands loaded by the caller, because a broker does not need them */
-export function consoleCommand({ defineOn, UsageError }: typeof Commands): Command {
+export function consoleCommand(): Command {
   const command = new Command('console').description('serve the web console').helpGroup('For any Kafka cluster:');
   for (const option of consoleOptions('')) command.addOption(option);
   command.option('--sign-in', 'ask each visitor for a user and a password, even if the client properties have them');

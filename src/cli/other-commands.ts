@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import * as commands from '../tools/commands/index.ts';
+import { addClientCommands } from '../tools/commands/index.ts';
 import { applyCommand } from './apply-command.ts';
 import { cloneCommand } from './clone/clone-command.ts';
 import { composeOverrideCommand } from './compose-override-command.ts';
@@ -25,10 +25,10 @@ export function addOtherCommands(program: Command): void {
   for (const command of [statusCommand(), logsCommand(), stopCommand()]) program.addCommand(command);
   program.addCommand(huntCommand());
   program.addCommand(composeOverrideCommand());
-  commands.addClientCommands(program, process);
-  add('For any Kafka cluster:', applyCommand(commands, process), exportCommand(commands, process));
-  add('For any Kafka cluster:', consoleCommand(commands), proxyCommand(commands));
-  add('For any Kafka cluster:', cloneCommand(commands, process));
+  addClientCommands(program, process);
+  add('For any Kafka cluster:', applyCommand(process), exportCommand(process));
+  add('For any Kafka cluster:', consoleCommand(), proxyCommand());
+  add('For any Kafka cluster:', cloneCommand(process));
   add('For a test that fails:', explainCommand(), traceCommand());
   add('For recovery:', logCommand(), controllerCommand(), restoreCommand());
 }

@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander';
 import { diskFileSystem, isLoopback, systemClock } from '../base/index.ts';
-import type * as Commands from '../tools/commands/index.ts';
+import { UsageError, defineOn } from '../tools/commands/index.ts';
 import { consumerOptions, parseBootstrapServers, producerOptions, readPropertiesLayer } from '../client/index.ts';
 import type { Properties } from '../config/index.ts';
 import type { HttpSecurity } from '../adapters/http/index.ts';
@@ -23,8 +23,7 @@ interface Options {
 const KEY_STORE = /^ssl\.keystore\.(location|key)$/;
 const HANDSHAKE_MS = 10_000;
 
-/** @param commands loaded by the caller, because a broker does not need them */
-export function proxyCommand({ defineOn, UsageError }: typeof Commands): Command {
+export function proxyCommand(): Command {
   const command = new Command('proxy')
     .description("produce and consume over HTTP, with the API of Confluent's REST Proxy")
     .helpGroup('For any Kafka cluster:');

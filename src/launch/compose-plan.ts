@@ -18,7 +18,7 @@ import {
   serviceFoldersIn,
 } from './plan/folders.ts';
 import type { PlanInput } from './plan/plan-input.ts';
-import { CONFIGS_OF_ONE_NODE } from './plan/plan.ts';
+import { CONFIGS_OF_ONE_NODE } from './plan/one-node-configs.ts';
 import { LOCAL_CONTROL, type LaunchOptions } from './plan/start-options.ts';
 import { exitWith, isUserError } from './process/print-error.ts';
 import { completeOptions, readStartPlan, type StartPlan } from './start-plan.ts';
@@ -35,7 +35,7 @@ export async function readComposePlan(
     .find((name) => options.config?.has(name));
   if (fixed !== undefined)
     refuse(`--config ${fixed}`, 'cannot be used with --compose: the file names the nodes, and --data-dir their folder');
-  const { readCompose, nodeFolders } = await import('./compose/read-compose.ts');
+  const { readCompose, nodeFolders } = await import('./compose/index.ts');
   const composition = await readCompose(files, options, input.variables);
   const { clusters } = composition;
   const { host, dataDir, memory, strict, logLevel, schemaRegistry } = options;
@@ -109,7 +109,7 @@ function optionsOf(cluster: ComposeCluster, flags: LaunchOptions, folders: reado
 
 /** `ottla compose-override`. */
 export async function printOverrideFile(files: readonly string[], image: string): Promise<void> {
-  const { overrideFile } = await import('./compose/read-compose.ts');
+  const { overrideFile } = await import('./compose/index.ts');
   try {
     const { text, warnings } = await overrideFile(files, image, process.env);
     for (const warning of warnings) process.stderr.write(`ottla: ${warning}\n`);

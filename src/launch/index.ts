@@ -18,24 +18,35 @@ export {
 export { foldersOnDisk, MAX_BROKERS, withPorts, withPortsOf, type Plan } from './plan/plan.ts';
 export { refuseRemoteStorage } from './plan/remote-storage.ts';
 export { DEFAULT_SECURE_FOLDER } from './plan/secure-folder.ts';
-export * from './plan/start-options.ts';
+export {
+  DEFAULT_PORT,
+  DEFAULT_DATA_DIR,
+  DEFAULT_METRICS_PORT,
+  DEFAULT_REGISTRY_PORT,
+  MAX_TURBULENCE_SEED,
+  type ControlEndpoint,
+  LOCAL_CONTROL,
+  type ListedNodes,
+  type TopicFlag,
+  type ContentsSource,
+  type ConsoleFlags,
+  type ProxyEndpoint,
+  type FindingFlags,
+  type StartOptions,
+  type LaunchOptions,
+  wordsOf,
+  contentsSources,
+  proxyEndpointOf,
+} from './plan/start-options.ts';
 export { gatherConfigs } from './plan/start-settings.ts';
 export { MAX_CONTROLLERS, TEST_CONTROLLER } from './plan/test-nodes.ts';
 export { consoleLogger, LOG_FORMATS, openLog } from './process/open-log.ts';
 export { printError } from './process/print-error.ts';
 export { UserCommand } from './process/user-command.ts';
-export { ownFoldersOf } from './project/registration.ts';
 export { prepareStart, readStartPlan } from './start-plan.ts';
 export { repeatRuns } from './repeat.ts';
 export { runWithBrokers } from './run.ts';
 export { fenceEarlierBrokers } from './runners/cluster-controller.ts';
 export { surroundingRun, type SurroundingRun, type TestBrokerReport } from './test-brokers.ts';
-export type {
-  ContentsTarget,
-  ControlledPlan,
-  InitialContents,
-  ReportFindings,
-  RunningBrokers,
-  TestKit,
-} from './running.ts';
-export type { TopicFlag } from './plan/start-options.ts';
+export type { ContentsTarget, InitialContents } from './plan/initial-contents.ts';
+export type { ControlledPlan, ReportFindings, RunningBrokers, TestKit } from './running.ts';

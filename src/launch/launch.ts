@@ -10,7 +10,13 @@ import { exitWith, isUserError } from './process/print-error.ts';
 import { Stopping } from './process/stopping.ts';
 import { filesOfContents } from './project/inputs.ts';
 import { withOccupant } from './project/occupant.ts';
-import { joinProject, registerDetached, registerForeground } from './project/registration.ts';
+import {
+  dataFoldersOf,
+  joinProject,
+  recordReady,
+  registerDetached,
+  registerForeground,
+} from './project/registration.ts';
 import { runComposed } from './runners/composed.ts';
 import { runControlled } from './runners/controlled.ts';
 import { runInChildren } from './runners/in-children.ts';
@@ -54,7 +60,7 @@ export async function launch(
       ? readStartPlan(options, input)
       : readComposePlan(compose, options, input));
     if (options.check === true) return;
-    registration?.planned(plan);
+    registration?.planned(dataFoldersOf(plan));
     prepareStart(plan, logger);
     const environment = {
       fs: plan.fs,
@@ -79,7 +85,7 @@ export async function launch(
     if (readyMessage === undefined || stopping.isRequested) return;
     const started = { plan, running, readyMessage, consoleUrl: webConsole?.url, proxyUrl, files };
     if ('brokers' in running) registration ??= await registerForeground(options, stopping);
-    registration?.ready(options, started);
+    if (registration !== undefined) recordReady(registration, options, started);
   } catch (error) {
     if (!isUserError(error)) throw error;
     exitWith(await withOccupant(error, options.compose !== undefined));

@@ -1,10 +1,9 @@
 /** What a runner gets and returns. */
 import type { Logger, LoggerLevel } from '../base/index.ts';
 import type { Broker, Controller, Environment } from '../broker/index.ts';
-import type { BrokerAccess, NewTopic, Transport } from '../client/index.ts';
 import type { ConsoleTarget } from '../tools/console/index.ts';
 import type { HttpEndpoint, HttpSecurity } from '../adapters/http/index.ts';
-import type { MetadataImage } from '../metadata/index.ts';
+import type { ContentsTarget, InitialContents, ScriptResult } from './plan/initial-contents.ts';
 import type { Plan } from './plan/plan.ts';
 import type { ControlEndpoint, FindingFlags, ProxyEndpoint, StartOptions } from './plan/start-options.ts';
 import type { Stoppable, Stopping } from './process/stopping.ts';
@@ -89,12 +88,6 @@ export interface TestKit {
   ): Promise<void>;
 }
 
-export interface ScriptResult {
-  readonly status: number;
-  readonly stdout: string;
-  readonly stderr: string;
-}
-
 export interface ControlledPlan extends Plan {
   readonly logger: Logger;
   readonly logLevel?: LoggerLevel | undefined;
@@ -114,31 +107,4 @@ export interface ControlledPlan extends Plan {
   readonly prepare?: (controller: Controller, previousSize: number) => Promise<void>;
   /** Adds to the contents to which a reset returns. */
   readonly addContents?: ((target: ContentsTarget) => Promise<void>) | undefined;
-}
-
-/** A broker or cluster, with all rights. */
-export interface ContentsTarget extends Pick<Broker, 'schemaRegistry'> {
-  readonly image: () => MetadataImage;
-  readonly access: BrokerAccess | Transport;
-}
-
-export interface InitialContents {
-  /** Those of `--contents` and `--topics`. */
-  readonly sources: readonly Contents[];
-  /** The data folders on the disk, in which a load that is killed leaves a mark. */
-  readonly folders?: readonly string[];
-  /** Those of a container's variables. */
-  readonly topics: readonly NewTopic[];
-  readonly users: readonly ScramUser[];
-  /** The compatibility level of the schema registry. */
-  readonly compatibility?: string | undefined;
-  /** Whether other brokers may still join, which the topics then wait for. */
-  readonly isOfCluster: boolean;
-}
-
-export interface ScramUser {
-  readonly user: string;
-  readonly password: string;
-  readonly mechanism: 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
-  readonly iterations?: number | undefined;
 }

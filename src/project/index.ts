@@ -2,5 +2,9 @@
 export { allProjects, nearestProject, projectAt, runningProjects } from './finding.ts';
 export { healthOf, problemsIn, servicesOf, settled } from './health.ts';
 export { DETACHED_VARIABLE, Project, WATCH_MS } from './project.ts';
-export { movedTo, type ProjectRecord, type ProjectService } from './record.ts';
+export { type ProjectRecord, type ProjectService } from './record.ts';
 export { checkDefaultCluster, DEFAULT_BROKER, ownCluster, ProjectError } from './unnamed-cluster.ts';
+export { differences, DIGEST, type Inputs } from './differences.ts';
+export { register, unlessFileError, unlessUnwritable, type Registration } from './registration.ts';
+export { untilStopped } from './stopping.ts';
+export { wipeData } from './wipe.ts';

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { afterEach, expect } from '@jest/globals';
 import { CommanderError } from 'commander';
 import { cloneCommand } from '../../src/cli/clone/clone-command.ts';
-import * as commands from '../../src/tools/commands/index.ts';
 import type { TestBroker } from '../../src/test-kit/index.ts';
 import { onTerminal, type Ran, type Surroundings } from '../support/client-command.ts';
 
@@ -32,7 +31,7 @@ export function cloneOf(source: Pick<TestBroker, 'bootstrapServers'>, folder = n
   const run: Clone['run'] = (flags = '', surroundings) =>
     onTerminal(async (terminal) => {
       const words = ['-b', source.bootstrapServers, '-d', folder, ...flags.split(' ').filter((word) => word !== '')];
-      await cloneCommand(commands, terminal)
+      await cloneCommand(terminal)
         .exitOverride()
         .configureOutput({ writeErr: (text) => terminal.stderr.write(text) })
         .parseAsync(words, { from: 'user' })

@@ -8,7 +8,6 @@ import { Ajv } from 'ajv';
 import { parse } from 'yaml';
 import { applyCommand } from '../../src/cli/apply-command.ts';
 import { startBroker, startCluster, type TestBroker, type TestBrokerOptions } from '../../src/test-kit/index.ts';
-import * as commands from '../../src/tools/commands/index.ts';
 import { commandsFor, onTerminal, type Ran } from '../support/client-command.ts';
 import { endAll, ottla, printed, type Run } from '../support/command.ts';
 
@@ -34,10 +33,9 @@ async function started(options: TestBrokerOptions): Promise<TestBroker> {
 
 function apply({ bootstrapServers, schemaRegistryUrl }: TestBroker, ...words: string[]): Promise<Ran> {
   const env = { KAFKA_BOOTSTRAP_SERVERS: bootstrapServers, SCHEMA_REGISTRY_URL: schemaRegistryUrl };
-  return onTerminal(
-    async (terminal) => void (await applyCommand(commands, terminal).parseAsync(words, { from: 'user' })),
-    { env },
-  );
+  return onTerminal(async (terminal) => void (await applyCommand(terminal).parseAsync(words, { from: 'user' })), {
+    env,
+  });
 }
 
 const order = (...more: object[]): object => ({

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { exportCommand } from '../../src/cli/export-command.ts';
 import { startBroker, type TestBroker } from '../../src/test-kit/index.ts';
-import * as commands from '../../src/tools/commands/index.ts';
 import { apply } from '../support/apply.ts';
 import { commandsFor, onTerminal, type Ran } from '../support/client-command.ts';
 import { fc } from '../support/fast-check.ts';
@@ -14,7 +13,7 @@ const folder = mkdtempSync(join(tmpdir(), 'ottla-export-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const exported = (source: TestBroker, words: readonly string[]): Promise<Ran> =>
-  onTerminal(async (terminal) => void (await exportCommand(commands, terminal).parseAsync(words, { from: 'user' })), {
+  onTerminal(async (terminal) => void (await exportCommand(terminal).parseAsync(words, { from: 'user' })), {
     env: { KAFKA_BOOTSTRAP_SERVERS: source.bootstrapServers, SCHEMA_REGISTRY_URL: source.schemaRegistryUrl },
   });
 

@@ -1,6 +1,5 @@
 import { applyCommand } from '../../src/cli/apply-command.ts';
 import type { TestBroker } from '../../src/test-kit/index.ts';
-import * as commands from '../../src/tools/commands/index.ts';
 import { onTerminal, type Ran } from './client-command.ts';
 
 /** Runs `ottla apply` in this process. */
@@ -10,8 +9,7 @@ export function apply(
   variables: Record<string, string> = {},
 ): Promise<Ran> {
   const env = { KAFKA_BOOTSTRAP_SERVERS: target.bootstrapServers, SCHEMA_REGISTRY_URL: target.schemaRegistryUrl };
-  return onTerminal(
-    async (terminal) => void (await applyCommand(commands, terminal).parseAsync(words, { from: 'user' })),
-    { env: { ...env, ...variables } },
-  );
+  return onTerminal(async (terminal) => void (await applyCommand(terminal).parseAsync(words, { from: 'user' })), {
+    env: { ...env, ...variables },
+  });
 }

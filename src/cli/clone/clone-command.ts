@@ -1,5 +1,6 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
-import type * as Commands from '../../tools/commands/index.ts';
+import type { Terminal } from '../../base/index.ts';
+import { defineOn, repeated, topicPattern, wholeNumber } from '../../tools/commands/index.ts';
 import { DEFAULT_DATA_DIR } from '../../launch/index.ts';
 import { parseBrokerCount } from '../start-command.ts';
 import type { CloneOptions } from './run-clone.ts';
@@ -11,9 +12,7 @@ function parseVoters(text: string): number[] {
   return ids.sort((one, other) => one - other);
 }
 
-/** @param commands loaded by the caller, because a broker does not need them */
-export function cloneCommand(commands: typeof Commands, terminal: Commands.Terminal): Command {
-  const { defineOn, repeated, topicPattern, wholeNumber } = commands;
+export function cloneCommand(terminal: Terminal): Command {
   const patterns = repeated((text) => (topicPattern(text), text));
   const part = [
     new Option('--topic <pattern>', 'only topics whose whole name matches; can be repeated').argParser(patterns),
@@ -51,6 +50,6 @@ export function cloneCommand(commands: typeof Commands, terminal: Commands.Termi
   for (const option of part) command.addOption(option.helpGroup('What is copied:'));
   return defineOn(terminal)(command, async (session, options: CloneOptions) => {
     const { runClone } = await import('./run-clone.ts');
-    await runClone(session, options, commands);
+    await runClone(session, options);
   });
 }

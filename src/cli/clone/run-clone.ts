@@ -22,7 +22,7 @@ import {
   type Selection,
   type TransferOptions,
 } from '../../tools/clone/index.ts';
-import type * as Commands from '../../tools/commands/index.ts';
+import { UsageError, bytesText, pointInTime, type Session } from '../../tools/commands/index.ts';
 import { CONTROLLER_ID, DEFAULT_DATA_DIR, newClusterFolders, refuseFile, voterFolder } from '../../launch/index.ts';
 import type { NewFolders } from '../../remote/new-cluster/index.ts';
 
@@ -51,8 +51,7 @@ const LOG_INTERVAL_MS = 10_000;
 const MAX_PASSES = 3;
 
 interface Run {
-  readonly session: Commands.Session;
-  readonly commands: typeof Commands;
+  readonly session: Session;
   readonly options: CloneOptions;
   readonly source: CloneSource;
   /** Kafka's number of a security protocol with which clients sign in. Undefined if the source does not tell. */
@@ -62,15 +61,11 @@ interface Run {
 }
 
 /** `ottla clone` */
-export async function runClone(
-  session: Commands.Session,
-  options: CloneOptions,
-  commands: typeof Commands,
-): Promise<void> {
+export async function runClone(session: Session, options: CloneOptions): Promise<void> {
   const { fs, clock } = session.environment;
-  if (options.dataDir === '') throw new commands.UsageError('--data-dir is empty: name a folder');
-  if ((options.last ?? 0) > MAX_LAST) throw new commands.UsageError(`--last can be at most ${MAX_LAST}: use --since`);
-  const records = recordsOf(options, (text) => commands.pointInTime(text, clock.now()));
+  if (options.dataDir === '') throw new UsageError('--data-dir is empty: name a folder');
+  if ((options.last ?? 0) > MAX_LAST) throw new UsageError(`--last can be at most ${MAX_LAST}: use --since`);
+  const records = recordsOf(options, (text) => pointInTime(text, clock.now()));
   const path = resolve(session.terminal.cwd(), options.dataDir ?? DEFAULT_DATA_DIR);
   refuseFile(fs, path);
   const open = (): CloneFolder =>
@@ -92,7 +87,7 @@ export async function runClone(
     const registry = hasRegistry ? { client: await session.registry(), isFallback } : undefined;
     const source = { client: await session.client(), registry, onThrottled: quotaNotes(session) };
     const protocols = await signInProtocols(properties, source.client);
-    const run = { session, commands, options, source, folder, selection, protocols };
+    const run = { session, options, source, folder, selection, protocols };
     if (options.verify === true || options.verifyAll === true) return await verify(run);
     let earlier = await copy(run, undefined);
     while (earlier !== undefined) {
@@ -124,7 +119,7 @@ function recordsOf({ last, since, records }: CloneOptions, timeOf: (text: string
 }
 
 /** Returns a function that explains the pauses of a quota, at most once in each interval. */
-function quotaNotes({ environment: { clock }, output, progress }: Commands.Session): (ms: number) => void {
+function quotaNotes({ environment: { clock }, output, progress }: Session): (ms: number) => void {
   let notedMs = -Infinity;
   return (ms) => {
     if (clock.elapsed() - notedMs < LOG_INTERVAL_MS) return;
@@ -157,7 +152,6 @@ interface Passes {
 async function copy(run: Run, earlier: Passes | undefined): Promise<Passes | undefined> {
   const { session, options, source, folder, selection } = run;
   const { output, environment } = session;
-  const { bytesText } = run.commands;
   const plan = await planClone(source, folder, selection, environment, 'copy');
   const summary = summarize(plan);
   const rows = summary.topics.map(({ name, partitions, offsets, newOffsets, newBytes }) => ({
@@ -217,7 +211,7 @@ async function copy(run: Run, earlier: Passes | undefined): Promise<Passes | und
 }
 
 async function reportCopy(
-  { session: { output, environment }, commands: { bytesText }, options, folder, protocols }: Run,
+  { session: { output, environment }, options, folder, protocols }: Run,
   summary: ReturnType<typeof summarize>,
   { unconfirmed, overtaken }: Cloned,
   { bytes, startedMs }: Passes,
@@ -243,15 +237,13 @@ async function reportCopy(
 }
 
 async function verify(run: Run): Promise<void> {
-  const { session, source, folder, commands, selection, options } = run;
+  const { session, source, folder, selection, options } = run;
   const { output } = session;
   const cloned = folder.earlier?.selection ?? selection;
   const stored = partFlags(cloned).join(' ');
   const [given, expected] = [selection, cloned].map((each) => partFlags({ ...each, excludedTopics: [] }).join(' '));
   if (given !== '' && given !== expected)
-    throw new commands.UsageError(
-      `--verify compares what was cloned, which is ${stored === '' ? 'the whole source' : stored}`,
-    );
+    throw new UsageError(`--verify compares what was cloned, which is ${stored === '' ? 'the whole source' : stored}`);
   const { plan, differences, isDamaged, bytes, earlierOffsets } = await verifyClone(
     source,
     folder,
@@ -265,7 +257,7 @@ async function verify(run: Run): Promise<void> {
   session.progress.clear();
   const { missing, denied } = summarize(plan);
   const isEqual = differences.length === 0;
-  const compared = `${counted(plan.topics.length, 'topic')} with ${commands.bytesText(bytes)}, and ${counted(plan.groups.length, 'group')}`;
+  const compared = `${counted(plan.topics.length, 'topic')} with ${bytesText(bytes)}, and ${counted(plan.groups.length, 'group')}`;
   await output.result(
     {
       isEqual,
@@ -288,7 +280,7 @@ async function verify(run: Run): Promise<void> {
   if (!isEqual) output.fail(`the folder differs from the source${consequence} run \`ottla clone --execute\` again`);
 }
 
-function transferOptions({ session, options, commands, source }: Run, verb: string): TransferOptions {
+function transferOptions({ session, options, source }: Run, verb: string): TransferOptions {
   const { clock } = session.environment;
   const startedMs = clock.elapsed();
   let loggedMs = startedMs;
@@ -298,8 +290,8 @@ function transferOptions({ session, options, commands, source }: Run, verb: stri
     onThrottled: source.onThrottled,
     onProgress(bytes, part) {
       const now = clock.elapsed();
-      const rate = commands.bytesText((1000 * bytes) / Math.max(1, now - startedMs));
-      const text = `${verb} ${Math.floor(100 * part)}% of the offsets: ${commands.bytesText(bytes)}, ${rate}/s`;
+      const rate = bytesText((1000 * bytes) / Math.max(1, now - startedMs));
+      const text = `${verb} ${Math.floor(100 * part)}% of the offsets: ${bytesText(bytes)}, ${rate}/s`;
       session.progress.show(text);
       if (session.terminal.stderr.isTTY === true || now - loggedMs < LOG_INTERVAL_MS) return;
       loggedMs = now;

@@ -1,7 +1,7 @@
 /** Gives the clusters the topics, configs, users, ACLs, records and schemas that the commands of a compose file would create. */
 import { isLoopback } from '../../base/index.ts';
 import { refuse } from '../container/variables.ts';
-import type { ContentsTarget, ScriptResult } from '../running.ts';
+import type { ContentsTarget, ScriptResult } from '../plan/initial-contents.ts';
 import { hostsIn, knownAnswer, OTHER_PRODUCER, runCommand, valuesOf } from './programs.ts';
 import { translateRpk } from './rpk.ts';
 import { UNKNOWN, type Answer, type Call } from './scripts/calls.ts';

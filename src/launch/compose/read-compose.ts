@@ -6,7 +6,8 @@ import { STANDARD_AUTHORIZER } from '../../security/authorization/index.ts';
 import { refuse, type Variables } from '../container/variables.ts';
 import type { StartOptions } from '../plan/start-options.ts';
 import { ZOOKEEPER } from '../plan/start-settings.ts';
-import type { InitialContents, RunningBrokers } from '../running.ts';
+import type { InitialContents } from '../plan/initial-contents.ts';
+import type { Broker } from '../../broker/index.ts';
 import { filesWithoutFlag, readProject } from './compose-file.ts';
 import { volumeFolderOf, type StoredBroker } from './data-folders.ts';
 import { completingOf, independentOf, isAwaited, inStartOrder, namedHosts, namesOfHost } from './dependencies.ts';
@@ -43,9 +44,10 @@ import type { Trace } from './scripts/calls.ts';
 import { mountedText, type Service } from './service.ts';
 import { UnusableConfigError } from '../../broker/index.ts';
 
-export { nodeFolders } from './data-folders.ts';
-export { startServices } from './other-services.ts';
-export { overrideFile } from './override-file.ts';
+interface OpenPorts {
+  readonly brokers: readonly Pick<Broker, 'addresses'>[];
+  readonly registryPort: number | undefined;
+}
 
 export interface ComposeCluster extends Pick<InitialContents, 'topics' | 'users' | 'compatibility'> {
   readonly brokers: readonly (StoredBroker & { readonly configs: Properties })[];
@@ -58,7 +60,7 @@ export interface ComposeCluster extends Pick<InitialContents, 'topics' | 'users'
   /** The folder that stands for its containers and volumes. */
   readonly volumeFolder: string;
   /** What was taken, for the user. */
-  readonly describe: (running: Pick<RunningBrokers, 'brokers' | 'registryPort'>, topics: readonly string[]) => string;
+  readonly describe: (running: OpenPorts, topics: readonly string[]) => string;
 }
 
 export interface Composition {

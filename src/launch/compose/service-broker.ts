@@ -24,10 +24,10 @@ import {
   type Variables,
 } from '../container/variables.ts';
 import { isAccessible } from '../plan/folders.ts';
-import { CONFIGS_OF_ONE_NODE } from '../plan/plan.ts';
+import { CONFIGS_OF_ONE_NODE } from '../plan/one-node-configs.ts';
 import type { StartOptions } from '../plan/start-options.ts';
 import { gatherConfigs, readConfigFile, ZOOKEEPER } from '../plan/start-settings.ts';
-import type { InitialContents, ScramUser } from '../running.ts';
+import type { InitialContents, ScramUser } from '../plan/initial-contents.ts';
 import {
   hostListeners,
   withOneForHost,

@@ -23,7 +23,7 @@ import { propertiesText } from '../plan/properties-text.ts';
 import type { LaunchOptions, StartOptions } from '../plan/start-options.ts';
 import { gatherConfigs, readConfigFile, readStartSettings, type StartSettings } from '../plan/start-settings.ts';
 import { exitWith } from '../process/print-error.ts';
-import type { InitialContents } from '../running.ts';
+import type { InitialContents } from '../plan/initial-contents.ts';
 import { thisContainer } from './container.ts';
 import { containerNotes, folderNotes, unreadFileNotes } from './container-notes.ts';
 import { namesFolder, withNamedFolder } from './default-folder.ts';

@@ -1,4 +1,4 @@
-import type { ScramUser } from '../running.ts';
+import type { ScramUser } from '../plan/initial-contents.ts';
 import { refuse, type Container, type Variables } from './variables.ts';
 
 const SCRIPT = 'kafka-configs --zookeeper';

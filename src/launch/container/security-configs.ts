@@ -9,7 +9,7 @@ import {
   splitList,
   type Properties,
 } from '../../config/index.ts';
-import type { ScramUser } from '../running.ts';
+import type { ScramUser } from '../plan/initial-contents.ts';
 import {
   BITNAMI_CONFIG_FOLDERS,
   hasJaasFile,

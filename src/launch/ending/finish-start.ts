@@ -10,13 +10,15 @@ import { UNFINISHED_CONTENTS, unfinishedContentsWarning } from '../../storage/in
 import { followController, writeImageState } from '../container/image-state.ts';
 import { warnOfLowerMinIsr } from '../runners/cluster-controller.ts';
 import type { Supervisor } from '../runners/supervisor.ts';
-import type { Host, InitialContents, Running, RunningBrokers } from '../running.ts';
+import type { InitialContents } from '../plan/initial-contents.ts';
+import type { Host, Running, RunningBrokers } from '../running.ts';
 import type { StartPlan } from '../start-plan.ts';
 import { foldersOnDisk } from '../plan/plan.ts';
 import { DEFAULT_SECURE_FOLDER } from '../plan/secure-folder.ts';
 import { clientAddresses, controllerReadyMessage, readyMessage } from './ready-message.ts';
 import { startConsole, type StartedConsole } from './start-console.ts';
-import { proxyEndpointOf, proxyLines, startProxy } from './start-proxy.ts';
+import { proxyEndpointOf } from '../plan/start-options.ts';
+import { proxyLines, startProxy } from './start-proxy.ts';
 
 /** What a start has opened beside its nodes. */
 export interface Opened {

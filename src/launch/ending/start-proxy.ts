@@ -3,20 +3,12 @@ import { httpRequiresSignIn, type NodeSettings } from '../../broker/index.ts';
 import { needsTls } from '../../tools/console/index.ts';
 import { openProxy, type OpenProxy, type ProxyOptions } from '../../tools/proxy/index.ts';
 import { ListenError } from '../../server/index.ts';
-import type { ProxyEndpoint, StartOptions } from '../plan/start-options.ts';
+import type { ProxyEndpoint } from '../plan/start-options.ts';
 import type { RunningBrokers } from '../running.ts';
 import { hasSecurity } from './open-access.ts';
 
 /** The port of Confluent's REST Proxy. */
 export const DEFAULT_PROXY_PORT = 8082;
-
-/** Undefined if the proxy is off. */
-export function proxyEndpointOf(options: StartOptions): ProxyEndpoint | undefined {
-  const { proxyPort: port, proxyHost, proxyOrigin: allowedOrigins, proxyAdvertisedUrl: advertisedUrl, image } = options;
-  // No other container can reach localhost.
-  const host = proxyHost || (image === undefined ? 'localhost' : '');
-  return port === undefined ? undefined : { host, port, allowedOrigins, advertisedUrl };
-}
 
 /** Rejects with ListenError. */
 export const listenForCallers = (options: Omit<ProxyOptions, 'clock'>): Promise<OpenProxy> =>

@@ -7,6 +7,7 @@ import {
   type RegistryListener,
 } from '../../broker/index.ts';
 import { endpointText, oneFolder, type Properties } from '../../config/index.ts';
+import { CONFIGS_OF_ONE_NODE } from './one-node-configs.ts';
 import { CONTROLLER_ID, type ClusterFolders } from './folders.ts';
 
 export interface PlannedNodes {
@@ -40,12 +41,6 @@ export interface ControllerAddress {
 
 /** More brokers would only compete for processors and memory. */
 export const MAX_BROKERS = 99;
-
-/** A cluster chooses these configs for each of its nodes. */
-export const CONFIGS_OF_ONE_NODE = {
-  role: ['node.id', 'broker.id', 'process.roles', 'controller.quorum.voters', 'controller.quorum.bootstrap.servers'],
-  folders: ['log.dirs', 'log.dir', 'metadata.log.dir'],
-} as const;
 
 export const singleNode = (settings: NodeSettings): PlannedNodes => ({
   brokers: [settings],

@@ -12,7 +12,7 @@ import { registryConfigs } from '../../services/registry/index.ts';
 import { ListenError } from '../../server/index.ts';
 import { DEFAULT_REGISTRY_PORT, wordsOf, type StartOptions } from './start-options.ts';
 import type { ClusterListener } from './listeners.ts';
-import { CONFIGS_OF_ONE_NODE } from './plan.ts';
+import { CONFIGS_OF_ONE_NODE } from './one-node-configs.ts';
 import { metricsListener } from './start-settings.ts';
 
 /** Configs that must differ between the nodes. They are refused only in --config, because properties files often set them. */

@@ -155,3 +155,11 @@ export const wordsOf = ({ spelling = String }: Pick<StartOptions, 'spelling'>): 
 
 export const contentsSources = ({ contents = [], topics }: StartOptions): readonly ContentsSource[] =>
   topics === undefined ? contents : [...contents, { topics }];
+
+/** Undefined if the proxy is off. */
+export function proxyEndpointOf(options: StartOptions): ProxyEndpoint | undefined {
+  const { proxyPort: port, proxyHost, proxyOrigin: allowedOrigins, proxyAdvertisedUrl: advertisedUrl, image } = options;
+  // No other container can reach localhost.
+  const host = proxyHost || (image === undefined ? 'localhost' : '');
+  return port === undefined ? undefined : { host, port, allowedOrigins, advertisedUrl };
+}

@@ -28,7 +28,7 @@ import {
 import { adviceOn } from '../process/print-error.ts';
 import { defaultHost, defaultListeners } from './default-listeners.ts';
 import { isAccessible, logDirsOf, MEMORY_FOLDER } from './folders.ts';
-import { CONFIGS_OF_ONE_NODE } from './plan.ts';
+import { CONFIGS_OF_ONE_NODE } from './one-node-configs.ts';
 import { refuseRemoteStorage } from './remote-storage.ts';
 import {
   DEFAULT_DATA_DIR,

@@ -1,17 +1,15 @@
 /** What a start depends on, so that a later call can say what differs. */
 import { join, resolve } from 'node:path';
 import { diskFileSystem, isFileError, realPath } from '../../base/index.ts';
+import { DIGEST, type Inputs } from '../../project/index.ts';
 import { isSecretConfig } from '../../config/index.ts';
 import type { Contents } from '../../tools/target/index.ts';
 import type { Composition } from '../compose/read-compose.ts';
 import type { LaunchOptions } from '../plan/start-options.ts';
 
-export type Inputs = Readonly<Record<string, string>>;
-
 /** Larger files and folders are compared by their size and time. */
 const MAX_READ_BYTES = 1024 * 1024;
 const MAX_FILES_OF_FOLDER = 100;
-const DIGEST = 'sha256:';
 const OF_BROKERS = /^(KAFKA_|SCHEMA_REGISTRY_|OTTLA_|CLUSTER_ID$)/;
 /** These have no effect on a broker, or count as flags. */
 const OF_CLIENTS =
@@ -79,16 +77,4 @@ export function inputsOf(options: LaunchOptions, ofContents: readonly string[], 
       ...definitions.map((each) => [`the service ${each.name}`, digestOf(JSON.stringify(each, withMaps))] as const),
     ]),
   };
-}
-
-/** One indented line for each of these names whose value differs. No line has a secret. */
-export function differences(running: Inputs, asked: Inputs, names = Object.keys({ ...running, ...asked })): string[] {
-  return names.flatMap((name) => {
-    const [before, now] = [running[name], asked[name]];
-    if (before === now) return [];
-    const shown = (value = ''): string => (value === '' || value.startsWith(DIGEST) ? name : `${name} ${value}`);
-    if (before === undefined) return `  it runs without ${shown(now)}`;
-    if (now === undefined) return `  it runs with ${shown(before)}, which this call does not have`;
-    return before.startsWith(DIGEST) ? `  ${name} has changed` : `  it runs with ${shown(before)}, not ${now}`;
-  });
 }

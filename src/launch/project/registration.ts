@@ -1,12 +1,8 @@
-/** Makes a start the broker of its project, which `ottla status`, `logs`, `stop` and the client commands find. */
-import { dirname, isAbsolute, join } from 'node:path';
+/** Tells the project what a start does, and answers a second `ottla start --detach`. */
+import { dirname, join } from 'node:path';
 import {
   diskFileSystem,
-  every,
-  folderId,
   holdProcess,
-  isFileError,
-  isInside,
   keepBounded,
   olderPartOf,
   realPath,
@@ -17,15 +13,19 @@ import {
 import { formatUrl } from '../../adapters/http/index.ts';
 import {
   DETACHED_VARIABLE,
+  differences,
   healthOf,
-  movedTo,
   problemsIn,
   Project,
   projectAt,
+  register,
   settled,
-  WATCH_MS,
+  unlessFileError,
+  unlessUnwritable,
+  type Inputs,
   type ProjectRecord,
   type ProjectService,
+  type Registration,
 } from '../../project/index.ts';
 import { listenerProtocol } from '../../config/index.ts';
 import { refuse } from '../container/variables.ts';
@@ -36,7 +36,7 @@ import { printError } from '../process/print-error.ts';
 import type { Stopping } from '../process/stopping.ts';
 import type { Running, TestKit } from '../running.ts';
 import { nodeFoldersOf, type StartPlan } from '../start-plan.ts';
-import { dataFlagsOf, differences, filesOfContents, inputsOf, type Inputs } from './inputs.ts';
+import { dataFlagsOf, filesOfContents, inputsOf } from './inputs.ts';
 
 const WAIT_MS = 20;
 const NOTE_AFTER_MS = 3_000;
@@ -60,104 +60,20 @@ const detachedProject = (): Project | undefined => {
 /** For a broker of a detached cluster. */
 export const joinProject = async (nodeId: number): Promise<void> => detachedProject()?.join(nodeId);
 
-/** Holds the lock of the project until the process ends. */
-class Registration {
-  readonly #project: Project;
-  /** Those of the start before. */
-  readonly #earlierFolders: readonly string[];
-  #record: ProjectRecord;
-  #isClaiming = false;
-
-  constructor(project: Project, record: ProjectRecord, earlierFolders: readonly string[], stopping: Stopping) {
-    this.#project = project;
-    this.#record = record;
-    this.#earlierFolders = earlierFolders;
-    this.#change({});
-    every(systemClock, WATCH_MS, () => {
-      if (project.isStopRequested(record)) stopping.request('Stopping: ottla stop was called');
-      else void this.#keepFindable().catch(unlessFileError);
-    });
-    process.once('exit', (exitCode) => {
-      if (exitCode === 0) unlessUnwritable(() => project.removeStopRequest(record));
-      if (this.#isRecorded()) unlessUnwritable(() => this.#change({ exitCode }));
-    });
-  }
-
-  /** If the start fails from now on, `ottla stop --wipe` can delete the folders that it uses, unless they are new to the project and exist. */
-  planned(plan: StartPlan): void {
-    const isOwn = (path: string): boolean => !isAccessible(path) || this.#earlierFolders.includes(path);
-    this.#change({ dataFolders: dataFoldersOf(plan).filter(isOwn), folderIds: {} });
-  }
-
-  ready(options: LaunchOptions, started: Started): void {
-    const dataFolders = dataFoldersOf(started.plan);
-    const record = (): void =>
-      this.#change({ isReady: true, service: serviceOf(options, started), dataFolders, folderIds: {} });
-    if (!this.#record.isDetached) return unlessUnwritable(record);
-    record();
-    process.once('disconnect', () => process.stderr.write(started.readyMessage));
-    signalReady(started.readyMessage);
-  }
-
-  get isReady(): boolean {
-    return this.#record.isReady;
-  }
-
-  /** Follows a rename of the project, and writes the record again if the state folder was deleted. */
-  async #keepFindable(): Promise<void> {
-    if (this.#isClaiming) return;
-    const folder = realPath('.');
-    const isMoved = folder !== this.#record.folder && isAbsolute(folder);
-    if (isMoved) this.#record = movedTo(this.#record, folder);
-    if (this.#isRecorded()) return isMoved ? this.#change({}) : undefined;
-    this.#isClaiming = true;
-    this.#project.release();
-    await this.#project.claim(() => this.#change({})).finally(() => (this.#isClaiming = false));
-  }
-
-  #isRecorded(): boolean {
-    return this.#project.read()?.pid === process.pid;
-  }
-
-  #change(changes: Partial<ProjectRecord>): void {
-    const record = { ...this.#record, ...changes };
-    const ofData = record.dataFolders.map((path) => [path, record.folderIds?.[path] ?? folderId(path)] as const);
-    // OverlayFS gives a folder another id at its first change.
-    const folderIds = { ...Object.fromEntries(ofData), [record.folder]: folderId('.') };
-    this.#project.write((this.#record = { ...record, folderIds }));
-  }
-}
-
 /** With a callback, `process.send` gives it the error of a closed channel instead of emitting that error. */
 const signalReady = (text: string, then = (): void => {}): void =>
   void process.send?.({ text } satisfies ReadySignal, then);
 
-function unlessFileError(error: unknown): undefined {
-  if (!isFileError(error)) throw error;
-}
+const claim = (project: Project, options: LaunchOptions, stopping: Stopping): Promise<Registration | undefined> =>
+  register(project, { isDetached: options.detach === true, dataFlags: dataFlagsOf(options) }, () =>
+    stopping.request('Stopping: ottla stop was called'),
+  );
 
-function unlessUnwritable(step: () => void): void {
-  try {
-    step();
-  } catch (error) {
-    unlessFileError(error);
-  }
-}
-
-/** The data folders that `ottla stop --wipe` may delete. A start in the foreground may only have looked at a folder elsewhere. */
-export const ownFoldersOf = (record: ProjectRecord | undefined): string[] =>
-  record?.dataFolders.filter((path) => record.isDetached || isInside(path, record.folder)) ?? [];
-
-function claim(project: Project, options: LaunchOptions, stopping: Stopping): Promise<Registration | undefined> {
-  const own = { folder: realPath('.'), pid: process.pid, isDetached: options.detach === true, isReady: false };
-  const [startedMs, dataFlags] = [Math.round(systemClock.now() - systemClock.elapsed()), dataFlagsOf(options)];
-  return project.claim((before) => {
-    const earlier = ownFoldersOf(before);
-    // Until the plan names the folders.
-    const dataFolders = differences(before?.dataFlags ?? {}, dataFlags).length === 0 ? earlier : [];
-    const record = { ...before, ...own, startedMs, dataFlags, dataFolders, exitCode: undefined };
-    return new Registration(project, record, earlier, stopping);
-  });
+export function recordReady(registration: Registration, options: LaunchOptions, started: Started): void {
+  registration.ready(serviceOf(options, started), dataFoldersOf(started.plan));
+  if (options.detach !== true) return;
+  process.once('disconnect', () => process.stderr.write(started.readyMessage));
+  signalReady(started.readyMessage);
 }
 
 /** For a start in the foreground. It goes on without a record if the project has a broker, or the user no home. */
@@ -224,7 +140,7 @@ function forgetClientVariables(service: ProjectService | undefined): void {
 export async function askedInputs(options: LaunchOptions, testKit: TestKit): Promise<Inputs> {
   const files = filesOfContents(await testKit.readContents(options));
   if (options.compose === undefined) return inputsOf(options, files);
-  const { readCompose } = await import('../compose/read-compose.ts');
+  const { readCompose } = await import('../compose/index.ts');
   return inputsOf(options, files, await readCompose(options.compose, options, process.env));
 }
 
@@ -247,7 +163,7 @@ async function answerSecondCall({ service, pid, dataFolders }: ProjectRecord, as
 }
 
 /** Those of a compose file are the folders of its nodes, because the folder around them may be the user's. */
-const dataFoldersOf = (plan: StartPlan): string[] =>
+export const dataFoldersOf = (plan: StartPlan): string[] =>
   plan.isInMemory ? [] : (plan.cluster === undefined ? nodeFoldersOf(plan) : plan.folders).map(realPath);
 
 function serviceOf(options: LaunchOptions, started: Started): ProjectService {

@@ -1,6 +1,7 @@
 /** `ottla run --compose` beside `ottla start --compose`: the tests have the addresses of the file, so they get that cluster. */
 import { holdProcess } from '../../base/index.ts';
 import {
+  differences,
   healthOf,
   problemsIn,
   ProjectError,
@@ -12,7 +13,7 @@ import { UnusableConfigError } from '../../broker/index.ts';
 import type { LaunchOptions } from '../plan/start-options.ts';
 import { printError } from '../process/print-error.ts';
 import type { TestKit } from '../running.ts';
-import { differences, flagInputs } from './inputs.ts';
+import { flagInputs } from './inputs.ts';
 import { askedInputs } from './registration.ts';
 
 /** These do not concern the brokers. */

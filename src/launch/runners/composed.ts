@@ -4,7 +4,8 @@ import { UnusableConfigError, watchFolder } from '../../broker/index.ts';
 import type { InitTarget } from '../compose/init-containers.ts';
 import type { ComposeCluster } from '../compose/read-compose.ts';
 import { refuse } from '../container/variables.ts';
-import type { ContentsTarget, Host, RunningBrokers } from '../running.ts';
+import type { ContentsTarget } from '../plan/initial-contents.ts';
+import type { Host, RunningBrokers } from '../running.ts';
 import { nodeFoldersOf, type ComposeStart, type StartPlan } from '../start-plan.ts';
 import { startNodes } from './controlled.ts';
 
@@ -12,7 +13,7 @@ export async function runComposed(plan: StartPlan, compose: ComposeStart, host: 
   const { withServices, build, removesServices } = plan.options;
   const { others: services } = compose.composition;
   if (withServices === true && services.names.length > 0) {
-    const { startServices } = await import('../compose/read-compose.ts');
+    const { startServices } = await import('../compose/index.ts');
     const atEnd = (takeDown: () => void): void => host.stopping.atEnd?.(takeDown);
     await startServices(services, { builds: build === true, removes: removesServices === true, atEnd });
   }

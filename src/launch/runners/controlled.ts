@@ -1,5 +1,4 @@
-import { proxyEndpointOf } from '../ending/start-proxy.ts';
-import { LOCAL_CONTROL } from '../plan/start-options.ts';
+import { LOCAL_CONTROL, proxyEndpointOf } from '../plan/start-options.ts';
 import type { ControlledPlan, Host, RunningBrokers } from '../running.ts';
 import type { StartPlan } from '../start-plan.ts';
 import { updateMinIsr } from './cluster-controller.ts';

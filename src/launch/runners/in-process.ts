@@ -9,7 +9,8 @@ import {
 import type { BrokerConfig } from '../../config/index.ts';
 import { ownTarget } from '../../tools/console/index.ts';
 import { exitWith } from '../process/print-error.ts';
-import type { ContentsTarget, Host, Running } from '../running.ts';
+import type { ContentsTarget } from '../plan/initial-contents.ts';
+import type { Host, Running } from '../running.ts';
 import type { StartPlan } from '../start-plan.ts';
 
 /** Runs one node in this process. */

@@ -1,7 +1,7 @@
 /** Shell completion. The scripts pass the words of the command line to `ottla __complete`, which prints the candidates. */
 import { Argument, Command, type Option } from 'commander';
 import { describeTopics, listGroups } from '../../client/index.ts';
-import type { Terminal } from './output/terminal.ts';
+import type { Terminal } from '../../base/index.ts';
 import { printable } from './output/text.ts';
 import { readProfiles } from './session/profile-file.ts';
 import { Session } from './session/session.ts';

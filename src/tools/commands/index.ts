@@ -10,15 +10,14 @@ import { transactionsCommand } from './admin/transactions.ts';
 import { usersCommand } from './admin/users.ts';
 import { clusterCommand } from './cluster/cluster.ts';
 import { addCompletion } from './completion.ts';
-import type { Terminal } from './output/terminal.ts';
+import type { Terminal } from '../../base/index.ts';
 import { consumeCommand } from './records/consume.ts';
 import { produceCommand } from './records/produce.ts';
 import { defineOn } from './session/action.ts';
 import { profilesCommand } from './session/profiles.ts';
 
-export type { Terminal } from './output/terminal.ts';
+export type { Terminal } from '../../base/index.ts';
 export { bytesText, printableLines } from './output/text.ts';
-export { readLines } from '../readable-records/index.ts';
 export { defineOn } from './session/action.ts';
 export { topicPattern } from './admin/topic-deletion.ts';
 export { pointInTime, repeated, UsageError, wholeNumber } from './session/arguments.ts';

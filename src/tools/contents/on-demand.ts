@@ -1,6 +1,5 @@
 /** What the command calls. Each part loads on first use, so that a start without contents loads none. */
 import type * as Apply from './apply/apply-files.ts';
-import type * as Export from './export/export-cluster.ts';
 import type * as Filling from './loading/fill.ts';
 import type * as Loading from './loading/initial-contents.ts';
 
@@ -9,12 +8,6 @@ export const readContents: typeof Filling.readAllContents = async (...args) =>
 
 export const loadContents: typeof Loading.loadContents = async (...args) =>
   (await import('./loading/initial-contents.ts')).loadContents(...args);
-
-export const applyFiles: typeof Apply.applyFiles = async (...args) =>
-  (await import('./apply/apply-files.ts')).applyFiles(...args);
-
-export const exportCluster: typeof Export.exportCluster = async (...args) =>
-  (await import('./export/export-cluster.ts')).exportCluster(...args);
 
 export const warnOfDifferences: typeof Apply.warnOfDifferences = async (...args) =>
   (await import('./apply/apply-files.ts')).warnOfDifferences(...args);

@@ -6,7 +6,7 @@ import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { brokerTransport, Client, type BrokerAccess, type Transport } from '../../client/index.ts';
 import { diskFileSystem, holdProcess, systemClock, systemProcesses, systemRandom } from '../../base/index.ts';
-import type { Terminal } from '../commands/index.ts';
+import type { Terminal } from '../../base/index.ts';
 import { kafkaAcls } from './acls/script.ts';
 import { kafkaBrokerApiVersions } from './cluster/api-versions.ts';
 import { kafkaFeatures } from './cluster/features.ts';

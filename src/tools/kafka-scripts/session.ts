@@ -11,7 +11,8 @@ import {
   type ClientOptions,
 } from '../../client/index.ts';
 import type { Clock, FileSystem, Random } from '../../base/index.ts';
-import { printableLines, readLines, type Terminal } from '../commands/index.ts';
+import { printableLines, type Terminal } from '../../base/index.ts';
+import { readLines } from '../readable-records/index.ts';
 import { readPropertiesFile, type Properties } from '../../config/index.ts';
 import { fail } from './failures.ts';
 

@@ -1,7 +1,7 @@
 import { exactJson } from '../../../services/serde/index.ts';
 import { adviceForChange } from './advice.ts';
 import { aligned, type Row } from './table.ts';
-import type { Terminal } from './terminal.ts';
+import type { Terminal } from '../../../base/index.ts';
 import { printable, printableLines } from './text.ts';
 
 /** A paragraph of text, a table, or named values. An empty one is left out. */

@@ -1,9 +1,4 @@
-import { printable } from '../../../base/index.ts';
-
-/** Like `printable`, but keeps line ends and tabs. */
-export const printableLines = (text: string): string => text.replaceAll('\r\n', '\n').replace(/[^\n\t]+/g, printable);
-
-export { counted, printable } from '../../../base/index.ts';
+export { counted, printable, printableLines } from '../../../base/index.ts';
 
 export function bytesText(bytes: number): string {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];

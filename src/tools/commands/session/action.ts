@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { holdProcess } from '../../../base/index.ts';
 import { adviceFor } from '../output/advice.ts';
-import type { Terminal } from '../output/terminal.ts';
+import type { Terminal } from '../../../base/index.ts';
 import { connectionOptions } from './connection.ts';
 import { Session, type SessionOptions } from './session.ts';
 

@@ -1,32 +1,32 @@
-/** `ottla export`: the contents of any cluster as a file. */
-import { resolve } from 'node:path';
-import { counted, writeReport } from '../../../base/index.ts';
+/** The contents of any cluster as a file. */
 import { MAX_JSON_BYTES } from '../../../services/input/index.ts';
 import { DEFAULT_SCHEMAS_TOPIC, exactJson } from '../../../services/serde/index.ts';
-import { allSucceeded, describeTopics, SENT_BACK_TOPIC } from '../../../client/index.ts';
-import type { Session } from '../../commands/index.ts';
+import { allSucceeded, describeTopics, SENT_BACK_TOPIC, type Client } from '../../../client/index.ts';
 import { documentsOf, MAX_YAML_BYTES } from '../files/contents-input.ts';
 import { exportedRecords } from './records.ts';
 import { SchemaForms } from './schema-forms.ts';
-import { exportedSchemas } from './schemas.ts';
+import { exportedSchemas, type SchemaSource } from './schemas.ts';
 import { exportedAcls, exportedQuotas, exportedTopics } from './settings.ts';
 
 export interface ExportOptions {
-  readonly records?: number;
+  readonly records?: number | undefined;
+  readonly isJson: boolean;
+}
+
+export interface Exported {
+  readonly text: string;
+  /** By their noun. */
+  readonly counts: Readonly<Record<string, number>>;
 }
 
 /** A start creates these itself. */
 const OF_CLUSTER = [DEFAULT_SCHEMAS_TOPIC, SENT_BACK_TOPIC, '__remote_log_metadata'];
 
-/** Writes nothing unless it has read everything. */
-export async function exportCluster(session: Session, file: string | undefined, options: ExportOptions): Promise<void> {
-  const { output, terminal } = session;
-  // A topic's name or a slip of the shell's completion would replace another file.
-  if (file !== undefined && !/\.(ya?ml|json)$/i.test(file))
-    throw new Error(`${file} must end in .yaml or .json; without a file, the contents are printed`);
-  const isJson = file === undefined ? output.isJson : !/\.ya?ml$/i.test(file);
-  const note = (text: string): void => output.note(text);
-  const client = await session.client();
+export async function exportCluster(
+  source: SchemaSource & { readonly client: Client },
+  options: ExportOptions,
+): Promise<Exported> {
+  const [{ client, note }, { isJson }] = [source, options];
   const described = allSucceeded(await describeTopics(client));
   const topics = described.filter(({ name, isInternal }) => !isInternal && !OF_CLUSTER.includes(name));
   const limit = isJson ? MAX_JSON_BYTES : MAX_YAML_BYTES;
@@ -46,14 +46,14 @@ export async function exportCluster(session: Session, file: string | undefined, 
   };
   const settings = {
     topics: await exportedTopics(client, topics, note),
-    schemas: await exportedSchemas(session),
+    schemas: await exportedSchemas(source),
     acls: await exportedAcls(client, note),
     quotas: await exportedQuotas(client),
   };
   const records = await exportedRecords(client, topics, {
     count: options.records ?? 0,
     configs: new Map(settings.topics.map(({ name, config = {} }) => [name, config])),
-    forms: new SchemaForms(await session.registry(), settings.schemas, readBack),
+    forms: new SchemaForms(await source.registry(), settings.schemas, readBack),
     checkSize,
     note,
   });
@@ -69,8 +69,6 @@ export async function exportCluster(session: Session, file: string | undefined, 
     throw error;
   }
   checkSize(Buffer.byteLength(text));
-  if (file === undefined) return void (await output.write(text));
-  writeReport(resolve(terminal.cwd(), file), text);
   const counts = {
     topic: parts.topics.length,
     subject: Object.keys(parts.schemas).length,
@@ -78,7 +76,5 @@ export async function exportCluster(session: Session, file: string | undefined, 
     quota: parts.quotas.length,
     record: Object.values(parts.records).flat().length,
   };
-  const listed = Object.entries(counts).map(([noun, count]) => counted(count, noun));
-  const json = Object.fromEntries(Object.entries(counts).map(([noun, count]) => [`${noun.toLowerCase()}s`, count]));
-  await output.result({ file, ...json }, `Wrote ${listed.join(', ')} to ${file}.`);
+  return { text, counts };
 }

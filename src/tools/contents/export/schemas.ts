@@ -1,23 +1,29 @@
 import { messageOf, Slots } from '../../../base/index.ts';
 import { RegistryRequestError } from '../../../services/serde/index.ts';
 import { readVersions, shortened, type SchemaVersion } from '../../clone/index.ts';
-import type { Session } from '../../commands/index.ts';
 import type { CompatibilityLevel, SchemaToRegister } from '../../target/index.ts';
 import { configPath, levelAt } from '../files/schemas.ts';
+import type { RegistryClient } from '../../../services/serde/index.ts';
+
+export interface SchemaSource {
+  readonly registry: () => Promise<RegistryClient>;
+  /** Otherwise the cluster may have none. */
+  readonly isRegistryNamed: boolean;
+  readonly note: (text: string) => void;
+}
 
 const SUBJECTS_AT_ONCE = 8;
 const DENIED = [401, 403];
 
 /** A cluster need not have a registry, but one that was named must answer. */
-export async function exportedSchemas(session: Session): Promise<Record<string, SchemaToRegister[]>> {
-  const note = (text: string): void => session.output.note(text);
-  const registry = await session.registry();
+export async function exportedSchemas({ note, ...source }: SchemaSource): Promise<Record<string, SchemaToRegister[]>> {
+  const registry = await source.registry();
   try {
     // Only a failure of this first request means that the cluster has no registry.
     await registry.request('GET', '/subjects');
   } catch (error) {
     const isDenied = error instanceof RegistryRequestError && DENIED.includes(error.status);
-    if (isDenied || (await session.properties()).has('schema.registry.url')) throw error;
+    if (isDenied || source.isRegistryNamed) throw error;
     note(`No schemas are exported: ${messageOf(error)}`);
     return {};
   }

@@ -1,7 +1,7 @@
 /** kafka-console-producer (Kafka's ConsoleProducer). */
 import { addAbortSignal } from 'node:stream';
 import { asValue, isKafkaError, Producer, producerOptions } from '../../../client/index.ts';
-import { readLines } from '../../commands/index.ts';
+import { readLines } from '../../readable-records/index.ts';
 import type { Properties } from '../../../config/index.ts';
 import { BROKER_FLAGS, withServers } from '../connecting.ts';
 import { misuse } from '../failures.ts';

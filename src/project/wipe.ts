@@ -1,8 +1,11 @@
 /** Deletes data folders, but only those that Ottla has created and that have nothing else. */
 import { join } from 'node:path';
-import { diskFileSystem as fs, GIT_IGNORE, isFileError, readFileIfThere } from '../../base/index.ts';
-import { isPartitionFile, ownNamesIn } from '../../storage/index.ts';
-import { say } from './action.ts';
+import { diskFileSystem as fs, folderId, GIT_IGNORE, isFileError, readFileIfThere } from '../base/index.ts';
+import { isPartitionFile, ownNamesIn } from '../storage/index.ts';
+import type { Project } from './project.ts';
+import { ownFoldersOf } from './registration.ts';
+
+type Say = (line: string) => void;
 
 const LOCK = '.lock';
 const MACOS_FINDER_FILE = '.DS_Store';
@@ -17,7 +20,7 @@ const refuse = (reason: string): never => {
 
 const refuseFile = (path: string): never => refuse(`${path} is no file of a broker; move it away`);
 
-export function refuseUsed(folder: string): void {
+function refuseUsed(folder: string): void {
   try {
     if (fs.info(join(folder, LOCK)) !== undefined) fs.lock(folder).release();
   } catch (error) {
@@ -46,7 +49,7 @@ function check(folder: string): void {
 }
 
 /** Checks all folders before it deletes the first. */
-export function wipeFolders(folders: readonly string[]): void {
+function wipeFolders(folders: readonly string[], say: Say): void {
   const existing = folders.filter((folder) => fs.info(folder) !== undefined);
   existing.forEach(check);
   say(
@@ -59,4 +62,44 @@ export function wipeFolders(folders: readonly string[]): void {
   for (const folder of folders) fs.removeTree(doomed(folder));
   for (const folder of existing) if (fs.info(folder) !== undefined) fs.rename(folder, doomed(folder));
   for (const folder of folders) fs.removeTree(doomed(folder));
+}
+
+/**
+ * Deletes the data of the project's last start. Rejects with a message for the user.
+ * @param folder the default data folder, which stays if no start is known
+ */
+export async function wipeData(project: Project | undefined, folder: string, say: Say): Promise<void> {
+  const record = project?.read();
+  if (project === undefined || record === undefined) {
+    // It may be a clone or a backup, on which no broker of this project has run.
+    const nodes = [folder, join(folder, 'controller')].filter((each) => fs.info(join(each, 'meta.properties')));
+    nodes.forEach(refuseUsed);
+    if (nodes.length > 0)
+      throw new Error(
+        `nothing was deleted, because no start of this project on ${folder} is known; delete it yourself`,
+      );
+    return wipeFolders([], say);
+  }
+  if (record.dataFolders.length === 0)
+    return say(
+      `The last start ${record.isReady ? 'had no data folder' : 'failed before it had a data folder'}, so nothing was deleted.`,
+    );
+  const folders = ownFoldersOf(record);
+  const other = record.dataFolders.find((path) => !folders.includes(path));
+  if (other !== undefined)
+    throw new Error(
+      `nothing was deleted, because ${other} is outside the project, and the last start was not detached`,
+    );
+  const isReplaced = (path: string): boolean => new Set([record.folderIds?.[path], folderId(path), undefined]).size > 2;
+  const replaced = folders.find(isReplaced);
+  if (replaced !== undefined)
+    throw new Error(`nothing was deleted, because ${replaced} is another folder than the one that the last start used`);
+  // A start waits for this lock.
+  if ((await project.claim((before) => before?.startedMs === record.startedMs)) !== true)
+    throw new Error('nothing was deleted, because the broker has been started again');
+  wipeFolders(folders, say);
+  const inputs = record.service?.inputs ?? {};
+  if ('--with-services' in inputs)
+    say('The other services keep their data; `docker compose down --volumes` deletes it.');
+  if ('--remote-storage' in inputs) say('The remote storage keeps its files.');
 }

@@ -1,0 +1,17 @@
+/** The flags, variables and files of a start by name, with their values or digests. */
+export type Inputs = Readonly<Record<string, string>>;
+
+/** The start of a value that is not shown. */
+export const DIGEST = 'sha256:';
+
+/** One indented line for each of these names whose value differs. No line has a secret. */
+export function differences(running: Inputs, asked: Inputs, names = Object.keys({ ...running, ...asked })): string[] {
+  return names.flatMap((name) => {
+    const [before, now] = [running[name], asked[name]];
+    if (before === now) return [];
+    const shown = (value = ''): string => (value === '' || value.startsWith(DIGEST) ? name : `${name} ${value}`);
+    if (before === undefined) return `  it runs without ${shown(now)}`;
+    if (now === undefined) return `  it runs with ${shown(before)}, which this call does not have`;
+    return before.startsWith(DIGEST) ? `  ${name} has changed` : `  it runs with ${shown(before)}, not ${now}`;
+  });
+}
