@@ -6,7 +6,7 @@
  */
 import { parseArgs } from 'node:util';
 import { Broker, freePort } from '../compat-tests/support/brokers.ts';
-import { httpTransport, RegistryClient, Serde } from '../src/services/serde/index.ts';
+import { httpTransport, RegistryClient, Serde } from '../src/schemas/serde/index.ts';
 import { produce } from './load/produce.ts';
 import { createTopics } from './load/topic.ts';
 import { median } from './slope.ts';

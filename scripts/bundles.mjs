@@ -25,7 +25,7 @@ const ENTRIES = {
   command: 'src/cli/main.ts',
   testing: 'src/test-kit/index.ts',
   // The registry starts this one as a child process.
-  'schema-process': 'src/services/registry/schema-process/main.ts',
+  'schema-process': 'src/schemas/registry/schema-process/main.ts',
 };
 
 /**
@@ -33,9 +33,9 @@ const ENTRIES = {
  * Otherwise a broker would start from over fifty chunks.
  */
 const USES = {
-  start: [ENTRIES.command, 'src/cli/start-command.ts'],
+  start: [ENTRIES.command, 'src/cli/start/start-command.ts'],
   kit: [ENTRIES.testing],
-  client: [ENTRIES.command, 'src/tools/commands/index.ts'],
+  client: [ENTRIES.command, 'src/cli/client-commands.ts'],
   status: [ENTRIES.command, 'src/cli/project/status-command.ts'],
   version: [ENTRIES.command],
 };

@@ -27,7 +27,7 @@ const lanes: readonly (readonly Step[])[] = [
   [
     ['format', 'oxfmt/bin/oxfmt --check --no-error-on-unmatched-pattern', changed],
     ['types', 'typescript-native/bin/tsc -p tsconfig.json'],
-    ['types of the console', 'typescript-native/bin/tsc -p src/tools/console/page'],
+    ['types of the console', 'typescript-native/bin/tsc -p src/front-ends/console/page'],
     ['tests', 'jest/bin/jest.js --runTestsByPath', tests],
   ],
 ];

@@ -7,9 +7,9 @@ import { Readable, Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { Command, Help, type Option } from 'commander';
 import { addOtherCommands } from '../src/cli/other-commands.ts';
-import { runCommand } from '../src/cli/run-command.ts';
-import { startCommand } from '../src/cli/start-command.ts';
-import { runScript } from '../src/tools/kafka-scripts/index.ts';
+import { runCommand } from '../src/cli/start/run-command.ts';
+import { startCommand } from '../src/cli/start/start-command.ts';
+import { runScript } from '../src/front-ends/kafka-scripts/index.ts';
 
 const help = new Help();
 

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { build } from 'esbuild';
 
-const PAGE = 'src/tools/console/page';
+const PAGE = 'src/front-ends/console/page';
 
 /** Returns the text of each file by its path in dist/, and the paths of the bundled modules. `options` are those of esbuild. */
 export async function consolePage(root, options = {}) {

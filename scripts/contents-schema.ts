@@ -1,8 +1,8 @@
 // Writes the JSON Schema with which Ottla checks contents files:  node scripts/contents-schema.ts
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { jsonSchemaOf } from '../src/services/input/index.ts';
-import { contentsFile } from '../src/tools/contents/files/contents-schema.ts';
+import { jsonSchemaOf } from '../src/input/index.ts';
+import { contentsFile } from '../src/operations/contents/files/contents-schema.ts';
 
 const schema = {
   $schema: 'http://json-schema.org/draft-07/schema#',

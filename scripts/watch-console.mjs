@@ -21,7 +21,7 @@ async function build() {
 
 let building = build();
 let timer;
-watch(`${root}src/tools/console`, { recursive: true }, () => {
+watch(`${root}src/front-ends/console`, { recursive: true }, () => {
   clearTimeout(timer);
   timer = setTimeout(() => (building = building.then(build)), SETTLE_MS);
 });

@@ -12,8 +12,7 @@ import {
 import { endOf } from '../load/consume.ts';
 import { Connection, prepare, type Target } from '../load/connection.ts';
 import { createTopic, decode } from '../load/topic.ts';
-import type { Curve, Figures } from './curve.ts';
-import { durationMs } from './curve.ts';
+import { durationMs, type Curve, type Figures } from './curve.ts';
 import { MeasuredBroker } from '../measured-broker.ts';
 import { batchOf } from './batch-producer.ts';
 

@@ -106,7 +106,7 @@ export default defineConfig({
   buildEnd({ outDir }) {
     const isServed = (path) => statSync(path).isDirectory() || !path.endsWith('.md');
     cpSync(`${root}docs`, `${outDir}/docs`, { recursive: true, filter: isServed });
-    cpSync(`${root}src/tools/console/page/icon.svg`, `${outDir}/icon.svg`);
+    cpSync(`${root}src/front-ends/console/page/icon.svg`, `${outDir}/icon.svg`);
   },
   themeConfig: {
     logo: '/icon.svg',

@@ -1,7 +1,15 @@
 /** Translates Kafka's configs into the plain values that lower modules take. */
 import { assert, type QuotaWindows } from '../base/index.ts';
-import type { BrokerConfig, GroupConfig, Properties, TopicConfig } from '../config/index.ts';
-import { consumerAssignors, groupConfig, readListeners, topicConfig } from '../config/index.ts';
+import {
+  consumerAssignors,
+  groupConfig,
+  readListeners,
+  topicConfig,
+  type BrokerConfig,
+  type GroupConfig,
+  type Properties,
+  type TopicConfig,
+} from '../config/index.ts';
 import type { GroupsConfig } from '../groups/index.ts';
 import {
   type AcceptLimits,
@@ -12,7 +20,7 @@ import {
   readImitation,
   TEST_PACE_MS,
 } from '../server/index.ts';
-import { SCHEMAS_TOPIC } from '../services/registry/index.ts';
+import { SCHEMAS_TOPIC } from '../schemas/registry/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../replication/index.ts';
 import type { LogCleanerConfig, LogConfig, TieringConfig } from '../storage/index.ts';
 import { ConfigResourceType, type MetadataImage } from '../metadata/index.ts';

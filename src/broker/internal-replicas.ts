@@ -15,7 +15,7 @@ import {
   type Partition,
   type Topic,
 } from '../metadata/index.ts';
-import { SCHEMAS_TOPIC } from '../services/registry/index.ts';
+import { SCHEMAS_TOPIC } from '../schemas/registry/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../replication/index.ts';
 import { configPrefixOf, GROUPS_TOPIC, SHARE_STATE_TOPIC, topicToCreate, TRANSACTIONS_TOPIC } from '../server/index.ts';
 import { ErrorCode, errorName } from '../wire/index.ts';

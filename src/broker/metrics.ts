@@ -15,7 +15,7 @@ import {
   type HealthSources,
   type MetricsSettings,
   type MetricsSources,
-} from '../services/metrics/index.ts';
+} from '../metrics/index.ts';
 import type { SnapshotWriter } from '../remote/restore/saving/index.ts';
 import { RequestMetrics } from '../server/index.ts';
 import type { LogCleaner } from '../storage/index.ts';

@@ -2,7 +2,7 @@ import { type KeptPorts, type Logger } from '../base/index.ts';
 import type { BrokerAccess, Transport } from '../client/index.ts';
 import type { HttpEndpoint, HttpSecurity, SendHttpRequest } from '../adapters/http/index.ts';
 import { ANONYMOUS, NO_LEADER, untilKnown, type Cluster } from '../metadata/index.ts';
-import { RegistryServer, SCHEMAS_TOPIC, type HighestIds, type SchemasLogOptions } from '../services/registry/index.ts';
+import { RegistryServer, SCHEMAS_TOPIC, type HighestIds, type SchemasLogOptions } from '../schemas/registry/index.ts';
 import type { Replicas } from '../replication/index.ts';
 import { GROUPS_TOPIC, ListenError, topicToCreate, type TopicRights } from '../server/index.ts';
 import { ErrorCode, errorName } from '../wire/index.ts';

@@ -25,14 +25,9 @@ import { sendsPlainPasswords, type HttpEndpoint } from '../adapters/http/index.t
 import { hasRemoteController } from './cluster.ts';
 import { persisterNotes } from './share-settings.ts';
 import { listenerForHttp, requiresSignIn } from './sign-in-rules.ts';
-import {
-  isMetricsConfig,
-  metricsConfigs,
-  readMetricsSettings,
-  type MetricsSettings,
-} from '../services/metrics/index.ts';
+import { isMetricsConfig, metricsConfigs, readMetricsSettings, type MetricsSettings } from '../metrics/index.ts';
 import { isAuthorizerConfig, readAuthorizerSettings } from '../security/authorization/index.ts';
-import { isRegistryConfig, readRegistrySettings } from '../services/registry/index.ts';
+import { isRegistryConfig, readRegistrySettings } from '../schemas/registry/index.ts';
 import { defaultsOf, isImitationConfig, readImitation } from '../server/index.ts';
 
 /** A listener to open, and its advertised address. */

@@ -1,7 +1,7 @@
 import { holdProcess, LogLevels } from '../base/index.ts';
 import type { BrokerConfig } from '../config/index.ts';
 import type { MetadataImage } from '../metadata/index.ts';
-import { noMetrics, type MetricsSettings } from '../services/metrics/index.ts';
+import { noMetrics, type MetricsSettings } from '../metrics/index.ts';
 import { answerFrame, ownRequests } from '../server/index.ts';
 import type { Broker, BrokerExtras, Environment } from './broker.ts';
 import { Cleanups } from './cleanups.ts';

@@ -4,8 +4,8 @@ import { topicConfig, type BrokerConfig, type Properties } from '../config/index
 import { ConfigResourceType, type Cluster } from '../metadata/index.ts';
 import type { Replicas } from '../replication/index.ts';
 import { topicToCreate, type BatchCheck } from '../server/index.ts';
-import { SCHEMAS_TOPIC } from '../services/registry/index.ts';
-import type { PartRule, Validator } from '../services/validation/index.ts';
+import { SCHEMAS_TOPIC } from '../schemas/registry/index.ts';
+import type { PartRule, Validator } from '../schemas/validation/index.ts';
 import { ErrorCode, errorName } from '../wire/index.ts';
 import type { BrokerContext } from './context.ts';
 import { LOGGERS } from './loggers.ts';
@@ -73,7 +73,7 @@ export function validation(
     return errorCode !== ErrorCode.NONE;
   };
   const validator = async (): Promise<Validator> => {
-    const { Validator } = await import('../services/validation/index.ts');
+    const { Validator } = await import('../schemas/validation/index.ts');
     return (loaded ??= new Validator({
       ...schemasLogOf(cluster, replicas),
       access: access(),

@@ -1,7 +1,7 @@
 /** The process that the user has called with `--detach`. It reads no other flag, so that the broker begins as early as possible. */
 import { join } from 'node:path';
 import { diskFileSystem, messageOf, startInBackground } from '../base/index.ts';
-import { DETACHED_VARIABLE, projectAt } from '../project/index.ts';
+import { DETACHED_VARIABLE, projectAt } from '../start/project/index.ts';
 
 /** Whether this process is to start another. */
 export function isDetaching(): boolean {

@@ -3,14 +3,14 @@ import { Command } from 'commander';
 import { detach, isDetaching } from './detach-call.ts';
 import { configureUsageErrors } from './misuse.ts';
 import { startScript } from './script-call.ts';
-import { unknownVariables } from './unknown-variables.ts';
+import { unknownVariables } from './start/unknown-variables.ts';
 
 /** A command that is missing here works too, but starts later. */
 const CLIENT_COMMAND = /^(topics|produce|consume|groups|configs|acls|users|quotas|schemas|transactions|cluster)$/;
 
 /** Loads only the commands that the first argument can mean. */
 async function programFor(name: string): Promise<Command> {
-  if (CLIENT_COMMAND.test(name)) return (await import('../tools/commands/index.ts')).clientProgram(process);
+  if (CLIENT_COMMAND.test(name)) return (await import('./client-commands.ts')).clientProgram(process);
   const { version } = createRequire(import.meta.url)('../../package.json') as { version: string };
   const program = new Command('ottla')
     .description("Apache Kafka's little sister: a Kafka-wire-compatible broker")
@@ -21,9 +21,9 @@ async function programFor(name: string): Promise<Command> {
     );
   if (name === '--version' || name === '-V') return program;
   if (name === 'status') return program.addCommand((await import('./project/status-command.ts')).statusCommand());
-  program.addCommand((await import('./start-command.ts')).startCommand());
+  program.addCommand((await import('./start/start-command.ts')).startCommand());
   if (name === 'start') return program;
-  program.addCommand((await import('./run-command.ts')).runCommand());
+  program.addCommand((await import('./start/run-command.ts')).runCommand());
   if (name !== 'run') (await import('./other-commands.ts')).addOtherCommands(program);
   // In `ottla run npm --version`, the flag is not ours.
   return program.enablePositionalOptions(name === 'run' || name === 'hunt');

@@ -1,20 +1,20 @@
 import type { Command } from 'commander';
-import { addClientCommands } from '../tools/commands/index.ts';
-import { applyCommand } from './apply-command.ts';
-import { cloneCommand } from './clone/clone-command.ts';
-import { composeOverrideCommand } from './compose-override-command.ts';
-import { consoleCommand } from './console-command.ts';
-import { controllerCommand } from './controller/controller-command.ts';
-import { explainCommand } from './explain-command.ts';
-import { exportCommand } from './export-command.ts';
-import { huntCommand } from './hunt-command.ts';
-import { logCommand } from './log-command.ts';
+import { addClientCommands } from './client-commands.ts';
+import { applyCommand } from './contents/apply-command.ts';
+import { cloneCommand } from './contents/clone-command.ts';
+import { composeOverrideCommand } from './start/compose-override-command.ts';
+import { consoleCommand } from './http/console-command.ts';
+import { controllerCommand } from './recovery/controller-command.ts';
+import { explainCommand } from './diagnosis/explain-command.ts';
+import { exportCommand } from './contents/export-command.ts';
+import { huntCommand } from './start/hunt-command.ts';
+import { logCommand } from './recovery/log-command.ts';
 import { logsCommand } from './project/logs-command.ts';
 import { statusCommand } from './project/status-command.ts';
 import { stopCommand } from './project/stop-command.ts';
-import { proxyCommand } from './proxy-command.ts';
-import { restoreCommand } from './restore/restore-command.ts';
-import { traceCommand } from './trace-command.ts';
+import { proxyCommand } from './http/proxy-command.ts';
+import { restoreCommand } from './recovery/restore-command.ts';
+import { traceCommand } from './diagnosis/trace-command.ts';
 
 /** Adds all commands but `start` and `run`. */
 export function addOtherCommands(program: Command): void {

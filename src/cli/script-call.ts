@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
-import type * as Scripts from '../tools/kafka-scripts/index.ts';
+import type * as Scripts from '../front-ends/kafka-scripts/index.ts';
 
-const scripts = (): Promise<typeof Scripts> => import('../tools/kafka-scripts/index.ts');
+const scripts = (): Promise<typeof Scripts> => import('../front-ends/kafka-scripts/index.ts');
 
 const MISUSED = 2;
 const SERVER_START = /^kafka-server-start(\.sh)?$/;

@@ -61,7 +61,7 @@ export {
   type RemoteStorageSettings,
 } from './remote-storage/read-remote-storage.ts';
 export { resolveVariables } from './sources/config-providers.ts';
-export { ottlaEnvironment, readEnvironment } from './sources/environment.ts';
+export { isConfigVariable, ottlaEnvironment, readEnvironment } from './sources/environment.ts';
 export { clientJaasOfFile, withJaasFile } from './sources/jaas-file.ts';
 export { mergeProperties } from './sources/merging.ts';
 export { readPropertiesFile } from './sources/properties-file.ts';
@@ -79,7 +79,6 @@ export {
   type Voter,
 } from './sources/voters.ts';
 export { withCurrentNames } from './sources/older-names.ts';
-export { isConfigVariable } from './sources/environment.ts';
 export { isServiceVariable } from './sources/service-variables.ts';
 export {
   controllerStoreConfigs,

@@ -27,6 +27,8 @@ export {
   credentialRecord,
   incrementalChanges,
   malformedChanges,
+  MISSING_TOPIC,
+  MISSING_TOPIC_ID,
   replacingChanges,
   tokenHmac,
   type ControllerApis,
@@ -63,12 +65,10 @@ export {
   topicNameProblem,
 } from './topic-name.ts';
 export { electableIn, NO_LEADER, RECOVERED, RECOVERING, Topics, type Partition, type Topic } from './topics.ts';
-export { findClusterId, RemoteCluster } from './remote/index.ts';
-export type { NotForwarded, RemoteClusterOptions } from './remote/index.ts';
+export { findClusterId, RemoteCluster, type NotForwarded, type RemoteClusterOptions } from './remote/index.ts';
 export { untilKnown } from './until-known.ts';
 export { writeBootstrapFiles } from './bootstrap.ts';
 export { agreedVoters, hasQuorumState, isOfController, refuseForVoter, storeAgreedVoters } from './voter-folder.ts';
 export { CORDONED_DIRECTORIES_LEVEL, type MetadataRecord } from './record.ts';
 export { StripedPlacement } from './controller/striped-placement.ts';
 export { readBrokerCopy } from './rebuild/copy.ts';
-export { MISSING_TOPIC, MISSING_TOPIC_ID } from './controller/index.ts';

@@ -5,7 +5,7 @@ export { ClientWatch, type WatchedConnection } from './client-watch.ts';
 export type { ConnectionLimits } from './connections/connection.ts';
 export { ClientTelemetry, loggingReceiver, TELEMETRY_LOG_REPORTER } from './telemetry/client-telemetry.ts';
 export { FetchSessions } from './fetch/fetch-sessions.ts';
-export type { CoordinatorTopicOptions } from './coordinators/coordinator-topic.ts';
+export { coordinatorTopic, type CoordinatorTopicOptions } from './coordinators/coordinator-topic.ts';
 export type { Forward } from './forwarding/forwarded.ts';
 export { groupCoordinator } from './coordinators/group-coordinator.ts';
 export {
@@ -36,16 +36,21 @@ export { unreachable } from './connections/reachable.ts';
 export { route, type Route } from './route.ts';
 export { RequestQuotas } from './request-quotas.ts';
 export { routes, type Services } from './routes.ts';
-export { configPrefixOf, GROUPS_TOPIC, isInternalTopic, topicToCreate, TRANSACTIONS_TOPIC } from './internal-topics.ts';
+export {
+  configPrefixOf,
+  GROUPS_TOPIC,
+  isInternalTopic,
+  SHARE_STATE_TOPIC,
+  topicToCreate,
+  TRANSACTIONS_TOPIC,
+} from './internal-topics.ts';
 export { transactionCoordinator } from './coordinators/transaction-coordinator.ts';
 export { localMarkers } from './coordinators/transaction-markers.ts';
 export { transactionMembership, type MembershipConfig } from './coordinators/transaction-membership.ts';
 export { failedAuthentication, SignIn } from './connections/sign-in.ts';
 export { voterRoutes } from './voter-routes.ts';
 export type { MetadataFollower } from './coordinators/metadata-follower.ts';
-export { coordinatorTopic } from './coordinators/coordinator-topic.ts';
 export type { ShareAccess } from './coordinators/share-access.ts';
-export { SHARE_STATE_TOPIC } from './internal-topics.ts';
 export { etcdRoutes } from './etcd-routes.ts';
 export type { ListingOptions } from './coordinators/shard-requests.ts';
 export type { BatchCheck } from './produce-preparation.ts';

@@ -30,7 +30,7 @@ export type { PiecewiseRead } from './reading/piecewise-read.ts';
 export { isSameTopicId } from './segments/partition-metadata.ts';
 export { distrustSegments, hasDeletedSegment, isInPageCache, isSameRead, type ReadPlan } from './reading/read-plan.ts';
 export { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
-export { decodeEpochs, encodeEpochs } from './recovery/checkpoint-file.ts';
+export { decodeEpochs, encodeEpochs, readOffsetCheckpoint } from './recovery/checkpoint-file.ts';
 export type { EpochStart } from './leader-epochs.ts';
 export type { ClosedSegment, LogPrefix, SegmentIndexFiles } from './log-tiers.ts';
 export { OffsetIndex } from './segments/offset-index.ts';
@@ -48,7 +48,6 @@ export {
   UNFINISHED_CLONE,
   UNFINISHED_RESTORE,
 } from './directories/unfinished-commands.ts';
-export { readOffsetCheckpoint } from './recovery/checkpoint-file.ts';
 export { CHECKPOINT } from './directories/directory-checkpoints.ts';
 export { markerOf } from './producers/transaction-marker.ts';
 export { MissingRecords } from './damage/missing-records.ts';

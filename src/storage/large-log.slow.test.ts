@@ -1,7 +1,6 @@
 import { describe, expect, jest, test } from '@jest/globals';
 import { FileError } from '../base/index.ts';
-import type { RecordBatch } from '../wire/records/index.ts';
-import { scanBatches } from '../wire/records/index.ts';
+import { scanBatches, type RecordBatch } from '../wire/records/index.ts';
 import { append, LogFixture, read, values } from './log-fixture.ts';
 import { OpenSegments } from './segments/open-segments.ts';
 import { PageCache } from './segments/page-cache.ts';

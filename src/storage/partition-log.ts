@@ -2,8 +2,7 @@ import { planOrRefuse, readPlan, readPlanLater } from './reading/checked-read.ts
 import { PiecewiseRead } from './reading/piecewise-read.ts';
 import { prepareRead, isPlannable } from './reading/read-preparation.ts';
 import { syncing, type DiskSteps, type Syncable, type Work } from '../base/index.ts';
-import type { StreamedBytes } from '../wire/index.ts';
-import { ErrorCode } from '../wire/index.ts';
+import { ErrorCode, type StreamedBytes } from '../wire/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
 import { append, roll, replicaRollPreparation, rollPreparation, rulesFor } from './writing/appending.ts';
 import type { LogCompaction } from './compaction/log-compaction.ts';

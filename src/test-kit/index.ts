@@ -1,6 +1,6 @@
 /** Runs a broker inside a test process: in memory, on a free port. */
 import { parseAddress } from '../base/index.ts';
-import { surroundingRun } from '../launch/index.ts';
+import { surroundingRun } from '../start/launch/index.ts';
 import type {
   AttachedBroker,
   AttachOptions,
@@ -24,7 +24,7 @@ export * from './api/index.ts';
 /** @internal For the command. */
 export { startControlled, startHunted } from './control/controlled.ts';
 /** @internal For the command. */
-export { FINDING_KINDS } from '../observing/index.ts';
+export { FINDING_KINDS, fitsName, resembles, stableName } from '../observing/index.ts';
 /** @internal For the command. */
 export { readRecording, transcript } from './recording/recording-files.ts';
 /** @internal For the hunt. */
@@ -36,7 +36,6 @@ export { readFaults } from './faults/faults-file.ts';
 /** @internal For the hunt. */
 export { withErrors } from './faults/partitions.ts';
 /** @internal For the hunt. */
-export { fitsName, resembles, stableName } from '../observing/index.ts';
 /** @internal For the hunt. */
 export type { Kit } from './assembly/kit.ts';
 /** @internal For the hunt. */

@@ -5,8 +5,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { randomUuid, systemClock, systemRandom } from '../../src/base/index.ts';
 import { AclOperation, AclPattern, AclPermission, AclResource } from '../../src/metadata/index.ts';
-import type { Message } from '../../src/wire/index.ts';
-import { ErrorCode } from '../../src/wire/index.ts';
+import { ErrorCode, type Message } from '../../src/wire/index.ts';
 import { apis } from '../../src/wire/messages/apis.ts';
 import {
   AlterShareGroupOffsets,

@@ -1,7 +1,6 @@
 /** The controller writes large changes in several turns of the event loop. They stay atomic and ordered. */
-import { AdvancingClock } from '../../src/base/index.ts';
+import { AdvancingClock, systemClock, systemRandom } from '../../src/base/index.ts';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { systemClock, systemRandom } from '../../src/base/index.ts';
 import { AclOperation, AclPattern, AclPermission, AclResource, ConfigResourceType } from '../../src/metadata/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import {

@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { afterEach, expect, test } from '@jest/globals';
 import kafkajs from 'kafkajs';
-import type { Calls, Plan } from '../../src/tools/console/api.ts';
+import type { Calls, Plan } from '../../src/front-ends/console/api.ts';
 import { endAll, ottla, printed, ready } from '../support/command.ts';
 import { callsTo } from '../support/console.ts';
 import { callProxy, callRegistry, controlAt, succeed } from '../support/http-calls.ts';

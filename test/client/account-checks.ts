@@ -5,17 +5,19 @@ import {
   allSucceeded,
   commitOffsets,
   deleteRecords,
-  groupLags,
   offsetsAt,
-  planConfigChange,
-  planEmptying,
   Producer,
   readRanges,
+  type Client,
+} from '../../src/client/index.ts';
+import {
+  groupLags,
+  planConfigChange,
+  planEmptying,
   RecordCounter,
   type Change,
-  type Client,
   type GroupLag,
-} from '../../src/client/index.ts';
+} from '../../src/operations/admin/index.ts';
 import { fc } from '../support/fast-check.ts';
 import { until } from '../support/until.ts';
 import { numbers, type Check, type Stage } from './stage.ts';

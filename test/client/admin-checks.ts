@@ -1,6 +1,7 @@
 import { deepEqual, equal, ok, rejects } from 'node:assert/strict';
 import { systemRandom } from '../../src/base/index.ts';
 import {
+  allSucceeded,
   alterConfigs,
   alterQuotas,
   alterUsers,
@@ -22,14 +23,13 @@ import {
   describeQuotas,
   describeTopics,
   describeUsers,
-  groupLags,
-  groupToReset,
   listGroups,
   listOffsets,
   partitionsOf,
-  planOffsetReset,
+  Producer,
+  type Outcome,
 } from '../../src/client/index.ts';
-import { allSucceeded, Producer, type Outcome, type ResetStrategy } from '../../src/client/index.ts';
+import { groupLags, groupToReset, planOffsetReset, type ResetStrategy } from '../../src/operations/admin/index.ts';
 import { AclOperation, AclPattern, AclPermission, AclResource } from '../../src/metadata/index.ts';
 import { ErrorCode, errorName } from '../../src/wire/index.ts';
 import { eventually, numbers, sortedValues, type Check } from './stage.ts';

@@ -1,8 +1,8 @@
 /** The rules of client/admin, through each front end that offers the operation. */
 import { afterEach, expect, test } from '@jest/globals';
 import { silentLogger } from '../../src/base/index.ts';
-import type { AllCalls, Plan } from '../../src/tools/console/api.ts';
-import { openConsole } from '../../src/tools/console/index.ts';
+import type { AllCalls, Plan } from '../../src/front-ends/console/api.ts';
+import { openConsole } from '../../src/front-ends/console/index.ts';
 import { startCluster, type TestBroker, type TestCluster } from '../../src/test-kit/index.ts';
 import { broker, client } from '../support/broker.ts';
 import { commandsFor } from '../support/client-command.ts';

@@ -3,19 +3,15 @@ import { afterEach, expect, test } from '@jest/globals';
 import kafkajs from 'kafkajs';
 import { connectTcp } from '../../src/adapters/network/index.ts';
 import { systemClock } from '../../src/base/index.ts';
+import { Client, networkTransport, parseBootstrapServers, Producer, Transactions } from '../../src/client/index.ts';
 import {
-  Client,
   diagnoseLag,
-  type GroupLag,
   groupLags,
   judgeGroups,
   LagWatch,
-  networkTransport,
-  parseBootstrapServers,
-  Producer,
   RecordCounter,
-  Transactions,
-} from '../../src/client/index.ts';
+  type GroupLag,
+} from '../../src/operations/admin/index.ts';
 import type { TestBrokerOptions } from '../../src/test-kit/index.ts';
 import { broker } from '../support/broker.ts';
 import { commandsFor } from '../support/client-command.ts';

@@ -3,7 +3,7 @@ import { PassThrough } from 'node:stream';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { nextTurn, systemClock } from '../../src/base/index.ts';
 import { Client, networkTransport, parseBootstrapServers, readRanges, ReadSamples } from '../../src/client/index.ts';
-import { clientProgram } from '../../src/tools/commands/index.ts';
+import { clientProgram } from '../../src/cli/client-commands.ts';
 import { connectTcp } from '../../src/adapters/network/index.ts';
 import { startCluster, type ClusterBroker, type TestBroker, type TestCluster } from '../../src/test-kit/index.ts';
 import { ApiVersions, Metadata } from '../../src/wire/messages/index.ts';

@@ -5,12 +5,12 @@ import {
   createPartitions,
   deleteTopics,
   describeGroups,
-  groupLags,
   partitionOfKey,
   partOrError,
   Producer,
   type ConsumedRecord,
 } from '../../src/client/index.ts';
+import { groupLags } from '../../src/operations/admin/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { EndTxn, InitProducerId, Produce } from '../../src/wire/messages/index.ts';
 import { buildBatch, COMPRESSION_TYPES } from '../../src/wire/records/index.ts';

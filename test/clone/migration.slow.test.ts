@@ -12,7 +12,7 @@ import {
   shareOffsets,
 } from '../../src/client/index.ts';
 import type { FaultRequest, TestBroker } from '../../src/test-kit/index.ts';
-import { CloneFolder, executeClone, planClone, type Selection } from '../../src/tools/clone/index.ts';
+import { CloneFolder, executeClone, planClone, type Selection } from '../../src/operations/clone/index.ts';
 import { broker } from '../support/broker.ts';
 import { commandsFor } from '../support/client-command.ts';
 import { endAll, ottla } from '../support/command.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect } from '@jest/globals';
 import { CommanderError } from 'commander';
-import { cloneCommand } from '../../src/cli/clone/clone-command.ts';
+import { cloneCommand } from '../../src/cli/contents/clone-command.ts';
 import type { TestBroker } from '../../src/test-kit/index.ts';
 import { onTerminal, type Ran, type Surroundings } from '../support/client-command.ts';
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { Ajv } from 'ajv';
 import { parse } from 'yaml';
-import { applyCommand } from '../../src/cli/apply-command.ts';
+import { applyCommand } from '../../src/cli/contents/apply-command.ts';
 import { startBroker, startCluster, type TestBroker, type TestBrokerOptions } from '../../src/test-kit/index.ts';
 import { commandsFor, onTerminal, type Ran } from '../support/client-command.ts';
 import { endAll, ottla, printed, type Run } from '../support/command.ts';

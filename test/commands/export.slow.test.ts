@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { exportCommand } from '../../src/cli/export-command.ts';
+import { exportCommand } from '../../src/cli/contents/export-command.ts';
 import { startBroker, type TestBroker } from '../../src/test-kit/index.ts';
 import { apply } from '../support/apply.ts';
 import { commandsFor, onTerminal, type Ran } from '../support/client-command.ts';

@@ -1,7 +1,7 @@
 /** The commands refuse what would go to the wrong place or vanish, and report what they cannot read. */
 import { describe, expect, test } from '@jest/globals';
-import { httpTransport, RegistryClient } from '../../src/services/serde/index.ts';
-import { registryPlace } from '../../src/tools/commands/session/registry.ts';
+import { httpTransport, RegistryClient } from '../../src/schemas/serde/index.ts';
+import { registryPlace } from '../../src/cli/session/registry.ts';
 import type { Client } from '../../src/client/index.ts';
 import { broker } from '../support/broker.ts';
 import { commandsFor } from '../support/client-command.ts';

@@ -2,7 +2,7 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { systemClock } from '../../src/base/index.ts';
 import { Client, networkTransport, parseBootstrapServers } from '../../src/client/index.ts';
-import { clientProgram } from '../../src/tools/commands/index.ts';
+import { clientProgram } from '../../src/cli/client-commands.ts';
 import { connectTcp } from '../../src/adapters/network/index.ts';
 import { startCluster, type TestCluster } from '../../src/test-kit/index.ts';
 import { commandsFor, onTerminal } from '../support/client-command.ts';

@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from '@jest/globals';
-import { unknownVariables } from '../../src/cli/unknown-variables.ts';
+import { unknownVariables } from '../../src/cli/start/unknown-variables.ts';
 import { endAll, ottla, printed } from '../support/command.ts';
 
 afterEach(endAll);

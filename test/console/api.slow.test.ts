@@ -2,8 +2,8 @@
 import { request } from 'node:http';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { silentLogger } from '../../src/base/index.ts';
-import type { AllCalls, Range, RecordRow } from '../../src/tools/console/api.ts';
-import { openConsole } from '../../src/tools/console/index.ts';
+import type { AllCalls, Range, RecordRow } from '../../src/front-ends/console/api.ts';
+import { openConsole } from '../../src/front-ends/console/index.ts';
 import { startBroker, type TestBroker, type TestBrokerOptions } from '../../src/test-kit/index.ts';
 import { callsTo } from '../support/console.ts';
 import { fc } from '../support/fast-check.ts';

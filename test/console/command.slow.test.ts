@@ -3,7 +3,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { afterEach, expect, test } from '@jest/globals';
 import { Kafka, logLevel } from 'kafkajs';
 import { silentLogger } from '../../src/base/index.ts';
-import { openConsole } from '../../src/tools/console/index.ts';
+import { openConsole } from '../../src/front-ends/console/index.ts';
 import { endAll, ottla, printed, type Run } from '../support/command.ts';
 
 const START = ['start', '--memory', '--host', 'localhost', '--port', '0', '--no-metrics', '--no-schema-registry'];

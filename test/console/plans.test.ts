@@ -2,8 +2,8 @@
 import { expect, test } from '@jest/globals';
 import { Kafka, logLevel } from 'kafkajs';
 import type { TestBrokerOptions } from '../../src/test-kit/index.ts';
-import { placeOfReason, placesOfLines, textOf } from '../../src/tools/console/page/views/field-places.ts';
-import { withLineEnds } from '../../src/tools/console/page/views/sent-again.ts';
+import { placeOfReason, placesOfLines, textOf } from '../../src/front-ends/console/page/views/field-places.ts';
+import { withLineEnds } from '../../src/front-ends/console/page/views/sent-again.ts';
 import { broker } from '../support/broker.ts';
 import { callsTo } from '../support/console.ts';
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
 import { silentLogger, systemClock } from '../../src/base/index.ts';
-import { health, MetricsListener, type HealthSources } from '../../src/services/metrics/index.ts';
+import { health, MetricsListener, type HealthSources } from '../../src/metrics/index.ts';
 import { newFolder } from '../support/kafka-script.ts';
 
 const SCRIPT = fileURLToPath(new URL('../../docker/bin/health-check', import.meta.url));

@@ -1,17 +1,12 @@
 /** The variables of the images of Apache Kafka, Confluent, Bitnami and wurstmeister. compat-tests/platforms/image runs them in containers. */
 import { hostname } from 'node:os';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
-import { withNamedFolder } from '../../src/launch/container/default-folder.ts';
-import { ImageStart } from '../../src/launch/container/image-start.ts';
-import { topicsToCreate } from '../../src/launch/container/topics-variable.ts';
-import {
-  resolveVariables,
-  variableNotes,
-  type Container,
-  type Variables,
-} from '../../src/launch/container/variables.ts';
-import type { StartOptions } from '../../src/launch/index.ts';
-import type { StartSettings } from '../../src/launch/plan/start-settings.ts';
+import { withNamedFolder } from '../../src/start/image/default-folder.ts';
+import { ImageStart } from '../../src/start/image/image-start.ts';
+import { topicsToCreate } from '../../src/start/image/topics-variable.ts';
+import { resolveVariables, variableNotes, type Container, type Variables } from '../../src/start/image/variables.ts';
+import type { StartOptions } from '../../src/start/settings/index.ts';
+import type { StartSettings } from '../../src/start/settings/start-settings.ts';
 import { readPropertiesFile } from '../../src/config/index.ts';
 import { diskFileSystem, MemoryFileSystem } from '../../src/base/index.ts';
 import { endAll, ottla, printed, ready } from '../support/command.ts';

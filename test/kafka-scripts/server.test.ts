@@ -11,8 +11,8 @@ import {
   systemRandom,
   type RunningProcess,
 } from '../../src/base/index.ts';
-import { kafkaServerStop } from '../../src/tools/kafka-scripts/server/stop.ts';
-import { Session } from '../../src/tools/kafka-scripts/session.ts';
+import { kafkaServerStop } from '../../src/front-ends/kafka-scripts/server/stop.ts';
+import { Session } from '../../src/front-ends/kafka-scripts/session.ts';
 import { onTerminal } from '../support/client-command.ts';
 import { COMMAND } from '../support/command.ts';
 import { fileWith, newFolder, scriptsFor } from '../support/kafka-script.ts';

@@ -34,6 +34,7 @@ const LAYERS: Readonly<Record<string, number>> = {
   groups: 5,
   transactions: 5,
   client: 5,
+  admin: 6,
   project: 6,
   registry: 6,
   share: 6,
@@ -52,14 +53,17 @@ const LAYERS: Readonly<Record<string, number>> = {
   target: 9,
   console: 9,
   proxy: 9,
-  launch: 10,
+  process: 9,
+  settings: 10,
+  image: 11,
   contents: 11,
-  observing: 12,
-  'test-kit': 13,
-  hunt: 14,
-  commands: 9,
+  compose: 12,
+  launch: 13,
+  observing: 14,
+  'test-kit': 15,
+  hunt: 16,
   'kafka-scripts': 10,
-  cli: 15,
+  cli: 17,
 };
 
 /** Globals that only these modules may use. */
@@ -114,14 +118,14 @@ function circlesIn(all: readonly Edge[]): string[] {
 }
 
 /** The modules whose folders must not import each other. */
-const LAYERED_INSIDE = ['contents', 'observing', 'test-kit', 'hunt'];
+const LAYERED_INSIDE = ['contents', 'observing', 'test-kit', 'hunt', 'admin', 'launch', 'compose', 'cli'];
 
 /** The files beside a module's entry file count as one folder. */
 const folderCircles = (sources: readonly Source[]): string[] =>
   circlesIn(
     importsOf(sources.filter(({ module }) => LAYERED_INSIDE.includes(module)))
       .map(({ from, to }) => ({ from: posix.dirname(from), to: posix.dirname(to) }))
-      .filter(({ from, to }) => from !== to),
+      .filter(({ from, to }) => from !== to && moduleOf(`${from}/`) === moduleOf(`${to}/`)),
   );
 
 function handlersWithoutRoute(sources: readonly Source[]): string[] {
@@ -136,7 +140,7 @@ const RULES: readonly Rule[] = [
   {
     name: 'every folder is a module with a layer',
     check: noFile(({ module }) => LAYERS[module] === undefined),
-    violations: [{ 'other/a.ts': '' }, { 'a.ts': '' }, { 'tools/index.ts': '' }],
+    violations: [{ 'other/a.ts': '' }, { 'a.ts': '' }, { 'start/index.ts': '' }],
   },
   {
     name: 'a module imports only from lower layers',
@@ -222,7 +226,7 @@ const paths = readdirSync(root, { recursive: true, encoding: 'utf8' });
 const sources = paths
   .filter((path) => path.endsWith('.ts') && !path.endsWith('.test.ts') && !path.endsWith('-fixture.ts'))
   // The console's page runs in a browser.
-  .filter((path) => !path.startsWith('tools/console/page/'))
+  .filter((path) => !path.startsWith('front-ends/console/page/'))
   .map((path) => parse(path, readFileSync(join(root, path), 'utf8')));
 
 test('the sources are found', () => {

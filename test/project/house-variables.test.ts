@@ -1,12 +1,12 @@
-/** `src/cli/unknown-variables.ts` must know each variable of the project, or every command would warn of it. */
+/** `src/cli/start/unknown-variables.ts` must know each variable of the project, or every command would warn of it. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from '@jest/globals';
-import { unknownVariables } from '../../src/cli/unknown-variables.ts';
+import { unknownVariables } from '../../src/cli/start/unknown-variables.ts';
 import { controllerStoreConfigs, REMOTE_STORAGE } from '../../src/config/index.ts';
-import { metricsConfigs } from '../../src/services/metrics/index.ts';
-import { registryConfigs } from '../../src/services/registry/index.ts';
+import { metricsConfigs } from '../../src/metrics/index.ts';
+import { registryConfigs } from '../../src/schemas/registry/index.ts';
 import { imitationConfigs } from '../../src/server/index.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));

@@ -4,7 +4,7 @@ import { request, type IncomingMessage } from 'node:http';
 import { expect, test } from '@jest/globals';
 import { SimulatedClock, silentLogger } from '../../src/base/index.ts';
 import type { TestBrokerOptions } from '../../src/test-kit/index.ts';
-import { openProxy } from '../../src/tools/proxy/index.ts';
+import { openProxy } from '../../src/front-ends/proxy/index.ts';
 import { broker } from '../support/broker.ts';
 import { mediaType, proxyAt, refusal } from '../support/proxy.ts';
 import { eventually } from '../support/until.ts';

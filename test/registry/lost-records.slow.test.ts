@@ -1,7 +1,7 @@
 /** Clients keep schema ids in their caches and records, so an id must not get a second schema. */
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { MemoryFileSystem, SeededRandom, silentLogger, systemClock } from '../../src/base/index.ts';
-import { SchemasLog } from '../../src/services/registry/schemas-log.ts';
+import { SchemasLog } from '../../src/schemas/registry/schemas-log.ts';
 import { startBroker, startCluster, type TestCluster } from '../../src/test-kit/index.ts';
 import { CreateTopics } from '../../src/wire/messages/index.ts';
 import { buildBatch } from '../../src/wire/records/index.ts';

@@ -4,7 +4,7 @@ import { createServer, type Server } from 'node:http';
 import { silentLogger, systemClock } from '../../src/base/index.ts';
 import { Client, networkTransport } from '../../src/client/index.ts';
 import { connectTcp } from '../../src/adapters/network/index.ts';
-import { GroupMember } from '../../src/services/registry/election/member.ts';
+import { GroupMember } from '../../src/schemas/registry/election/member.ts';
 import { startBroker, type TestBroker } from '../../src/test-kit/index.ts';
 import { until } from '../support/until.ts';
 

@@ -137,11 +137,11 @@ const statusOf = (url: string, headers: Record<string, string> = {}): Promise<nu
 
 /** By the file that opens the port: its line in the ready message, and a path that needs a password. */
 const PORTS = {
-  'services/metrics/metrics-listener.ts': [/Metrics and health are on \S+:(\d+)/, '/metrics'],
-  'services/registry/registry-server.ts': [/schema registry is on \S+:(\d+)/, '/subjects'],
+  'metrics/metrics-listener.ts': [/Metrics and health are on \S+:(\d+)/, '/metrics'],
+  'schemas/registry/registry-server.ts': [/schema registry is on \S+:(\d+)/, '/subjects'],
   'test-kit/control/controlled.ts': [/Control API: \S+:(\d+)/, '/'],
-  'tools/console/open-console.ts': [/console is on \S+:(\d+)/, '/'],
-  'tools/proxy/open-proxy.ts': [/HTTP proxy is on \S+:(\d+)/, '/topics'],
+  'front-ends/console/open-console.ts': [/console is on \S+:(\d+)/, '/'],
+  'front-ends/proxy/open-proxy.ts': [/HTTP proxy is on \S+:(\d+)/, '/topics'],
 } as const;
 
 test('the table has every HTTP port', () => {

@@ -1,6 +1,6 @@
 /** What the registry accepts, the check of a topic and the encoders of commands, console and proxy can read. */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { checkerOf, httpTransport, RegistryClient, Serde, type SchemaType } from '../../src/services/serde/index.ts';
+import { checkerOf, httpTransport, RegistryClient, Serde, type SchemaType } from '../../src/schemas/serde/index.ts';
 import { startBroker, type TestBroker } from '../../src/test-kit/index.ts';
 
 let broker: TestBroker;

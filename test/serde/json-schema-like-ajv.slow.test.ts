@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { Ajv } from 'ajv';
 import { Ajv2019 } from 'ajv/dist/2019.js';
 import { Ajv2020 } from 'ajv/dist/2020.js';
-import { checkerOf } from '../../src/services/serde/index.ts';
+import { checkerOf } from '../../src/schemas/serde/index.ts';
 import { fc } from '../support/fast-check.ts';
 
 const name = fc.constantFrom('a', 'b', 'ab', '1');

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import protobuf from 'protobufjs';
 import protojson from 'protobufjs/ext/protojson.js';
-import { attempt } from '../../src/services/serde/codecs/objects.ts';
-import { toMessage } from '../../src/services/serde/codecs/protobuf-writing.ts';
+import { attempt } from '../../src/schemas/serde/codecs/objects.ts';
+import { toMessage } from '../../src/schemas/serde/codecs/protobuf-writing.ts';
 import { fc } from '../support/fast-check.ts';
 
 const SCALARS =

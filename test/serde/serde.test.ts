@@ -7,7 +7,7 @@ import {
   parseExactJson,
   RegistryClient,
   Serde,
-} from '../../src/services/serde/index.ts';
+} from '../../src/schemas/serde/index.ts';
 import { startBroker, type TestBroker } from '../../src/test-kit/index.ts';
 import { fc } from '../support/fast-check.ts';
 

@@ -1,6 +1,6 @@
 /** What the encoders accept and refuse, and that their work grows with the record. */
 import { describe, expect, jest, test } from '@jest/globals';
-import { bareSerde, decodedJson, type BareSerde } from '../../src/services/serde/index.ts';
+import { bareSerde, decodedJson, type BareSerde } from '../../src/schemas/serde/index.ts';
 
 const serdeOf = (type: 'AVRO' | 'JSON' | 'PROTOBUF', schema: unknown): Promise<BareSerde> =>
   bareSerde(

@@ -1,4 +1,4 @@
-import { applyCommand } from '../../src/cli/apply-command.ts';
+import { applyCommand } from '../../src/cli/contents/apply-command.ts';
 import type { TestBroker } from '../../src/test-kit/index.ts';
 import { onTerminal, type Ran } from './client-command.ts';
 

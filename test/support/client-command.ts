@@ -4,7 +4,8 @@ import { PassThrough, Readable, Transform } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { expect } from '@jest/globals';
 import { CommanderError, type Command } from 'commander';
-import { clientProgram, type Terminal } from '../../src/tools/commands/index.ts';
+import { clientProgram } from '../../src/cli/client-commands.ts';
+import type { Terminal } from '../../src/base/index.ts';
 
 export interface Ran {
   readonly code: number;

@@ -1,7 +1,7 @@
 import { afterEach } from '@jest/globals';
 import { silentLogger } from '../../src/base/index.ts';
-import type { AllCalls, ImportStep, PlanCalls } from '../../src/tools/console/api.ts';
-import { openConsole, type ConsoleTarget, type OpenConsole } from '../../src/tools/console/index.ts';
+import type { AllCalls, ImportStep, PlanCalls } from '../../src/front-ends/console/api.ts';
+import { openConsole, type ConsoleTarget, type OpenConsole } from '../../src/front-ends/console/index.ts';
 
 const opened: OpenConsole[] = [];
 afterEach(() => Promise.all(opened.splice(0).map((each) => each.close())));

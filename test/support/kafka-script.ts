@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll } from '@jest/globals';
-import { runScript } from '../../src/tools/kafka-scripts/index.ts';
+import { runScript } from '../../src/front-ends/kafka-scripts/index.ts';
 import { onTerminal, type Ran, type Surroundings } from './client-command.ts';
 
 export type RunScript = (line: string, surroundings?: Surroundings) => Promise<Ran>;

@@ -9,7 +9,7 @@ import {
   readRanges,
 } from '../../../src/client/index.ts';
 import { connectTcp } from '../../../src/adapters/network/index.ts';
-import { httpTransport, RegistryClient, Serde } from '../../../src/services/serde/index.ts';
+import { httpTransport, RegistryClient, Serde } from '../../../src/schemas/serde/index.ts';
 
 /** The magic byte, the schema id and the index of the first message. */
 const PROTOBUF_HEADER_BYTES = 6;

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs, promisify } from 'node:util';
 import { allSucceeded, commitOffsets, committedOffsets, createTopics, Producer } from '../../../src/client/index.ts';
-import type { Diagnosis, GroupRow } from '../../../src/tools/console/api.ts';
+import type { Diagnosis, GroupRow } from '../../../src/front-ends/console/api.ts';
 import { repository } from '../../support/brokers.ts';
 import { javaCommand, Program, type Command } from '../../support/program.ts';
 import { Tally } from '../../support/tally.ts';

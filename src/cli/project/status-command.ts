@@ -1,8 +1,14 @@
 import { Command, Option } from 'commander';
 import { isoTime, shellWord, systemClock } from '../../base/index.ts';
-import { durationText } from '../../client/index.ts';
-import { clientVariables } from '../../launch/index.ts';
-import { allProjects, healthOf, type Project, type ProjectRecord, type ProjectService } from '../../project/index.ts';
+import { durationText } from '../../operations/admin/index.ts';
+import { clientVariables } from '../../start/launch/index.ts';
+import {
+  allProjects,
+  healthOf,
+  type Project,
+  type ProjectRecord,
+  type ProjectService,
+} from '../../start/project/index.ts';
 import { NOT_RUNNING, onProject, say } from './action.ts';
 
 interface StatusOptions {

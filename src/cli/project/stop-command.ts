@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { Command } from 'commander';
-import { DEFAULT_DATA_DIR } from '../../launch/index.ts';
-import { untilStopped, wipeData, type Project } from '../../project/index.ts';
+import { DEFAULT_DATA_DIR } from '../../start/settings/index.ts';
+import { untilStopped, wipeData, type Project } from '../../start/project/index.ts';
 import { NOT_RUNNING, onProject, say } from './action.ts';
 
 export const stopCommand = (): Command =>

@@ -1,8 +1,7 @@
 import { assert } from '../../base/index.ts';
-import type { DeepReadonly, RequestId } from '../../coordinator/index.ts';
+import { inHashMapOrder, javaHashCode, type DeepReadonly, type RequestId } from '../../coordinator/index.ts';
 import type { GroupMetadataValue } from '../../wire/messages/logs/index.ts';
 import { deadline, type Deadline } from '../deadlines.ts';
-import { inHashMapOrder, javaHashCode } from '../../coordinator/index.ts';
 import { CONSUMER_PROTOCOL_TYPE, subscribedTopics } from '../consumer/subscription.ts';
 
 /** The deadlines of a classic group. */

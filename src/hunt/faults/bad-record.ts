@@ -1,8 +1,8 @@
 /** A record that cannot be parsed, or a tombstone, between the good records of `--input`. */
 import { partitionOfKey } from '../../client/index.ts';
-import { check, closedObject, text, whole } from '../../services/input/index.ts';
-import { hasSchemaId, PREFIX_BYTES } from '../../services/serde/index.ts';
-import type { RecordToAppend } from '../../tools/target/index.ts';
+import { check, closedObject, text, whole } from '../../input/index.ts';
+import { hasSchemaId, PREFIX_BYTES } from '../../schemas/serde/index.ts';
+import type { RecordToAppend } from '../../operations/target/index.ts';
 import { BAD_VALUE } from '../history/history.ts';
 import { NEEDS, readInput, type Aim } from './aim.ts';
 import { type FaultKind, type FaultOf, type Stage } from './fault.ts';

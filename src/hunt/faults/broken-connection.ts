@@ -1,6 +1,6 @@
 /** The connection to a `--dependency` breaks before or after one of the requests that a record causes. */
 import { systemClock } from '../../base/index.ts';
-import { check, closedObject, text, whole } from '../../services/input/index.ts';
+import { check, closedObject, text, whole } from '../../input/index.ts';
 import { stepsOf } from '../service/input.ts';
 import { QUIET } from '../service/pauses.ts';
 import type { RelayedRequest } from '../service/relay.ts';

@@ -2,7 +2,7 @@
 import { milliseconds, systemClock } from '../../base/index.ts';
 import { withErrors, type FaultRequest } from '../../test-kit/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
-import { text } from '../../services/input/index.ts';
+import { text } from '../../input/index.ts';
 import { earlyRequests, NEEDS, ofAnyone, producerOf, type Aim, type Target } from './aim.ts';
 import {
   atRequest,

@@ -1,6 +1,6 @@
 /** A `--dependency` refuses connections, stalls, or loses a response. */
 import { milliseconds, sleep, systemClock } from '../../base/index.ts';
-import { text } from '../../services/input/index.ts';
+import { text } from '../../input/index.ts';
 import { earlyCalls } from './aim.ts';
 import {
   checkChoice,

@@ -1,6 +1,6 @@
 /** Replaces the application, which gets SIGTERM. */
 import { systemClock } from '../../base/index.ts';
-import { boolean, text } from '../../services/input/index.ts';
+import { boolean, text } from '../../input/index.ts';
 import { atWork, earlyRequests, firstHalfOf, isInGroup, NEEDS, ofApp, type Aim } from './aim.ts';
 import {
   atRequest,

@@ -1,5 +1,5 @@
 /** What each kind of fault in `kinds/` provides. */
-import { check, closedObject, text, whole, type Properties } from '../../services/input/index.ts';
+import { check, closedObject, text, whole, type Properties } from '../../input/index.ts';
 import { apiCalled, fitsName, type FaultDecision, type FaultRequest, type Kit } from '../../test-kit/index.ts';
 import type { Input as Message } from '../../wire/index.ts';
 import type { Fetch } from '../../wire/messages/index.ts';

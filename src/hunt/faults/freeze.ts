@@ -1,5 +1,5 @@
 /** Stops the application until a second instance has done the rest of the work. */
-import { boolean, text } from '../../services/input/index.ts';
+import { boolean, text } from '../../input/index.ts';
 import { earlyCalls, earlyRequests, firstHalfOf, isInGroup, NEEDS, ofApp, type Aim } from './aim.ts';
 import {
   atRecords,

@@ -1,5 +1,5 @@
 /** SIGKILL for the application at one of its requests. It then starts again. */
-import { boolean, text } from '../../services/input/index.ts';
+import { boolean, text } from '../../input/index.ts';
 import { at, atWork, early, earlyRequests, firstHalfOf, NEEDS, ofApp, type Aim } from './aim.ts';
 import {
   atRequest,

@@ -1,8 +1,8 @@
 /** The schema registry refuses connections while the application needs it for a schema that it does not know. */
 import { milliseconds, systemClock } from '../../base/index.ts';
-import { check, closedObject, text, whole } from '../../services/input/index.ts';
-import { hasSchemaId, subjectPath, type RegistryClient } from '../../services/serde/index.ts';
-import { registryOf } from '../../tools/target/index.ts';
+import { check, closedObject, text, whole } from '../../input/index.ts';
+import { hasSchemaId, subjectPath, type RegistryClient } from '../../schemas/serde/index.ts';
+import { registryOf } from '../../operations/target/index.ts';
 import type { RelayedRequest } from '../service/relay.ts';
 import { readInput, type Aim } from './aim.ts';
 import { type Effect, type FaultKind, type FaultOf, type Stage } from './fault.ts';

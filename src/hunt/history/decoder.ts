@@ -1,7 +1,7 @@
 /** Reads the records of a run as `ottla consume` does, so that nothing else in the hunt knows their format. */
 import { contentOf as hashOf } from '../../observing/index.ts';
-import { parseExactJson, PREFIX_BYTES, schemaHeaderOf, type RegistryClient } from '../../services/serde/index.ts';
-import { contentOf, isDecodeError, Schemas } from '../../tools/readable-records/index.ts';
+import { parseExactJson, PREFIX_BYTES, schemaHeaderOf, type RegistryClient } from '../../schemas/serde/index.ts';
+import { contentOf, isDecodeError, Schemas } from '../../schemas/readable-records/index.ts';
 import type { RecordCursor } from '../../wire/records/index.ts';
 import { KEPT_BYTES, type Written } from './history.ts';
 

@@ -1,9 +1,9 @@
 /** What one run has besides the programs of the user: a new cluster, the relays, and the record of what happens there. */
 import { messageOf, silentLogger, systemClock } from '../../base/index.ts';
-import { clientVariables } from '../../launch/index.ts';
+import { clientVariables } from '../../start/launch/index.ts';
 import { Report, type Archive, type StoredRecords } from '../../observing/index.ts';
 import { startHunted, type Kit } from '../../test-kit/index.ts';
-import { registryOf } from '../../tools/target/index.ts';
+import { registryOf } from '../../operations/target/index.ts';
 import type { ActiveFaults } from '../faults/active-faults.ts';
 import { REGISTRY } from '../faults/registry-outage.ts';
 import { Tampering } from '../faults/tampering.ts';

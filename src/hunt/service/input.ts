@@ -1,8 +1,8 @@
 /** `--input`: the records that the hunt sends itself. */
 import { basename } from 'node:path';
 import { messageOf, printable, systemClock } from '../../base/index.ts';
-import { appendRecords, ensureTopic, type RecordToAppend, type Target } from '../../tools/target/index.ts';
-import { fill, readAllContents, recordsOf } from '../../tools/contents/index.ts';
+import { appendRecords, ensureTopic, type RecordToAppend, type Target } from '../../operations/target/index.ts';
+import { fill, readAllContents, recordsOf } from '../../operations/contents/index.ts';
 
 const MAX_STEPS = 30;
 /** Some mistakes need a second record in the same fetch. */

@@ -1,6 +1,6 @@
 /** A process of the user with its children, and its output. */
 import { systemClock, within } from '../../base/index.ts';
-import { UserCommand } from '../../launch/index.ts';
+import { UserCommand } from '../../start/process/index.ts';
 import type { Event } from '../history/history.ts';
 
 const KEPT_LINES = 5_000;

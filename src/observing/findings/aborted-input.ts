@@ -3,8 +3,16 @@
  * producer commits a higher offset. An application may repeat a transaction from memory, so the results must be missing too.
  */
 import { ErrorCode, type Input } from '../../wire/index.ts';
-import { EndTxn, Fetch, InitProducerId, Produce, TxnOffsetCommit } from '../../wire/messages/index.ts';
-import type { FetchRequest, ProduceRequest, TxnOffsetCommitRequest } from '../../wire/messages/index.ts';
+import {
+  EndTxn,
+  Fetch,
+  InitProducerId,
+  Produce,
+  TxnOffsetCommit,
+  type FetchRequest,
+  type ProduceRequest,
+  type TxnOffsetCommitRequest,
+} from '../../wire/messages/index.ts';
 import type { Exchange } from '../traffic/exchange.ts';
 import { BoundedMap } from '../traffic/bounded-map.ts';
 import type { Outcome } from '../traffic/outcome.ts';

@@ -2,7 +2,7 @@
 import * as v from 'valibot';
 import { diskFileSystem, messageOf, writeReport } from '../../base/index.ts';
 import { UnusableConfigError } from '../../broker/index.ts';
-import { check, closedObject, listOf, readFile, readJson, text } from '../../services/input/index.ts';
+import { check, closedObject, listOf, readFile, readJson, text } from '../../input/index.ts';
 import type { Finding } from '../api/index.ts';
 import { resembles } from '../traffic/varying-names.ts';
 import { FINDING_KINDS } from './kinds.ts';

@@ -2,12 +2,12 @@
 import { messageOf, systemClock, within } from '../../base/index.ts';
 import { partRules } from '../../broker/index.ts';
 import { ConfigResourceType } from '../../metadata/index.ts';
-import { SCHEMAS_TOPIC } from '../../services/registry/index.ts';
-import type { Misfit, Validator } from '../../services/validation/index.ts';
-import { schemaHeaderOf, type Part } from '../../services/serde/index.ts';
+import { SCHEMAS_TOPIC } from '../../schemas/registry/index.ts';
+import type { Misfit, Validator } from '../../schemas/validation/index.ts';
+import { schemaHeaderOf, type Part } from '../../schemas/serde/index.ts';
 import { RecordBatch } from '../../wire/records/index.ts';
 import type { ObservedBrokers } from '../traffic/observed-brokers.ts';
-import { registryOf } from '../../tools/target/index.ts';
+import { registryOf } from '../../operations/target/index.ts';
 import type { CheckContext } from './check.ts';
 import { FIXES } from './fixes.ts';
 import type { Report } from './report.ts';

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import type { Finding, FindingKind, FindingOptions } from '../api/index.ts';
-import { check, closedObject } from '../../services/input/index.ts';
+import { check, closedObject } from '../../input/index.ts';
 
 export const FINDING_KINDS: readonly FindingKind[] = [
   'key-in-several-partitions',

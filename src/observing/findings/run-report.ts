@@ -1,7 +1,8 @@
 /** The findings of `ottla run`: those of all tests of its command, also from before a reset, from forks and from the tests' own brokers. */
 import { resolve } from 'node:path';
 import { counted, diskFileSystem, writeReport } from '../../base/index.ts';
-import type { FindingFlags, ReportFindings, TestBrokerReport } from '../../launch/index.ts';
+import type { FindingFlags } from '../../start/settings/index.ts';
+import type { ReportFindings, TestBrokerReport } from '../../start/launch/index.ts';
 import type { Finding, FindingKind } from '../api/index.ts';
 import { notAccepted, readBaseline, updateBaseline } from './baseline.ts';
 import { listFindings, summariseFindings } from './describing.ts';

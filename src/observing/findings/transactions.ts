@@ -8,8 +8,8 @@ import {
   InitProducerId,
   Produce,
   TxnOffsetCommit,
+  type ProduceRequest,
 } from '../../wire/messages/index.ts';
-import type { ProduceRequest } from '../../wire/messages/index.ts';
 import type { Exchange } from '../traffic/exchange.ts';
 import { BoundedMap } from '../traffic/bounded-map.ts';
 import type { Outcome } from '../traffic/outcome.ts';

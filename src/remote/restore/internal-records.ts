@@ -1,5 +1,5 @@
 import { offsetRecords, type NewTopic } from '../new-cluster/index.ts';
-import { SCHEMAS_TOPIC } from '../../services/registry/index.ts';
+import { SCHEMAS_TOPIC } from '../../schemas/registry/index.ts';
 import { encodeEvent, eventsOfCopy, metadataPartitionOf } from '../tiered/index.ts';
 import type { RecordInput } from '../../wire/records/index.ts';
 import type { RestorePlan } from './plan.ts';

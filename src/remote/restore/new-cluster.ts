@@ -3,7 +3,7 @@ import { randomUuid, type Random } from '../../base/index.ts';
 import type { MetadataRecord } from '../../metadata/index.ts';
 import { SKIPPED } from '../../metadata/rebuild/index.ts';
 import { defaultRecords, metadataRecords, placement, type NewTopic } from '../new-cluster/index.ts';
-import { SCHEMAS_TOPIC } from '../../services/registry/index.ts';
+import { SCHEMAS_TOPIC } from '../../schemas/registry/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../../replication/index.ts';
 import type { PlannedPartition, RestorePlan } from './plan.ts';
 import { GROUPS_TOPIC } from './topic-names.ts';

@@ -1,4 +1,4 @@
-import { SCHEMAS_TOPIC } from '../../services/registry/index.ts';
+import { SCHEMAS_TOPIC } from '../../schemas/registry/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../../replication/index.ts';
 
 export const GROUPS_TOPIC = '__consumer_offsets';

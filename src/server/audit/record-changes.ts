@@ -1,6 +1,6 @@
 /** Records that clients write directly to the topics with the schemas and the committed offsets. */
 import { THIS_BROKER, type MetadataImage } from '../../metadata/index.ts';
-import { SCHEMAS_TOPIC } from '../../services/registry/index.ts';
+import { SCHEMAS_TOPIC } from '../../schemas/registry/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { Produce, type ProduceRequest } from '../../wire/messages/index.ts';
 import type { ConnectionContext } from '../connections/connection-context.ts';

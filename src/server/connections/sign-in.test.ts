@@ -5,10 +5,12 @@ import {
   decodeMessage,
   encodeRequestFrame,
   readResponseHeader,
+  type Chunk,
+  type Infer,
   type Input,
+  type Message,
   type MessagePair,
 } from '../../wire/index.ts';
-import type { Chunk, Infer, Message } from '../../wire/index.ts';
 import { ApiVersions, Metadata, SaslAuthenticate, SaslHandshake } from '../../wire/messages/index.ts';
 import { ConnectionContext } from './connection-context.ts';
 import { SignIn } from './sign-in.ts';

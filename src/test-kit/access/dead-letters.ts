@@ -1,5 +1,5 @@
 import { sleep, systemClock } from '../../base/index.ts';
-import type { Target } from '../../tools/target/index.ts';
+import type { Target } from '../../operations/target/index.ts';
 
 /** The wait ends without an error, because a dead-letter topic can be unusable, and a running application can go on rejecting. */
 const DEAD_LETTERS_MS = 5_000;

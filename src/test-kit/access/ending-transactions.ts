@@ -1,6 +1,6 @@
 import { partitionsOfTopic, stableRanges } from './reading.ts';
 import { ENDING, hasCoordinator, transactionalIdsIn } from './transactions.ts';
-import type { Target } from '../../tools/target/index.ts';
+import type { Target } from '../../operations/target/index.ts';
 import type { Activity } from './waiting.ts';
 
 /**

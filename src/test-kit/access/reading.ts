@@ -3,15 +3,14 @@ import {
   byPartition,
   listOffsets,
   readAllKeys,
-  RecordCounter,
   type ConsumedRecord,
   type OffsetRange,
   type PartitionOffset,
-  type RangeCount,
   type TopicPartition,
 } from '../../client/index.ts';
-import { check, text } from '../../services/input/index.ts';
-import { spreadMetadata, type Target } from '../../tools/target/index.ts';
+import { RecordCounter, type RangeCount } from '../../operations/admin/index.ts';
+import { check, text } from '../../input/index.ts';
+import { spreadMetadata, type Target } from '../../operations/target/index.ts';
 
 const COMMITTED = { isolation: 'read_committed' } as const;
 

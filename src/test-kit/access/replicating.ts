@@ -1,6 +1,6 @@
 import { partitionName, type TopicPartition } from '../../client/index.ts';
 import type { PartitionLeader } from '../../replication/index.ts';
-import type { Target } from '../../tools/target/index.ts';
+import type { Target } from '../../operations/target/index.ts';
 import { partitionsOfTopic } from './reading.ts';
 
 export type Unreplicated = (among?: ReadonlySet<string>) => string | undefined;

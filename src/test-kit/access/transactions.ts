@@ -2,7 +2,7 @@ import { DescribeTransactions, ListTransactions } from '../../wire/messages/inde
 import { ErrorCode } from '../../wire/index.ts';
 import { TRANSACTIONS_TOPIC } from '../../server/index.ts';
 import { checked } from '../../client/index.ts';
-import type { Target } from '../../tools/target/index.ts';
+import type { Target } from '../../operations/target/index.ts';
 
 export interface Transaction {
   readonly state: string;

@@ -3,7 +3,7 @@ import { messageOf, systemClock } from '../../base/index.ts';
 import { isKafkaError } from '../../client/index.ts';
 import type { Interceptor } from '../../server/index.ts';
 import { isRetriable } from '../../wire/index.ts';
-import { check, closedObject, text, type Properties } from '../../services/input/index.ts';
+import { check, closedObject, text, type Properties } from '../../input/index.ts';
 import { exactTime, waitTime, WaitTimeoutError, type WaitTime } from './wait-time.ts';
 
 /** Maximum time between two checks, because some changes follow from timeouts instead of requests, ms. */

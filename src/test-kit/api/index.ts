@@ -24,7 +24,7 @@ export type {
   RecordSchema,
   RecordToProduce,
   TopicToCreate,
-} from '../../tools/target/index.ts';
+} from '../../operations/target/index.ts';
 export * from './attached.ts';
 export * from './broker.ts';
 export * from './cluster.ts';

@@ -1,12 +1,12 @@
 import { messageOf } from '../../base/index.ts';
-import type { OpenConsole } from '../../tools/console/index.ts';
-import { foldersOnDisk, startProxy } from '../../launch/index.ts';
+import type { OpenConsole } from '../../front-ends/console/index.ts';
+import { foldersOnDisk, startProxy } from '../../start/launch/index.ts';
 import { isApplicationTopic } from '../../observing/index.ts';
-import type { OpenProxy } from '../../tools/proxy/index.ts';
+import type { OpenProxy } from '../../front-ends/proxy/index.ts';
 import { missingApis } from '../../server/index.ts';
-import { ContentsError, fill } from '../../tools/contents/index.ts';
-import { settle } from '../../tools/target/index.ts';
-import { warn } from '../../services/input/index.ts';
+import { ContentsError, fill } from '../../operations/contents/index.ts';
+import { settle } from '../../operations/target/index.ts';
+import { warn } from '../../input/index.ts';
 import { letDeadLettersEnd } from '../access/dead-letters.ts';
 import { ENDING, lastTransaction, transactionalIdsIn } from '../access/transactions.ts';
 import type { Contents, Fault, FaultRule } from '../api/index.ts';

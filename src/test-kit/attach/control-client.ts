@@ -1,10 +1,10 @@
 import { plainHttpSender } from '../../adapters/http/index.ts';
 import { messageOf, milliseconds, silentLogger } from '../../base/index.ts';
-import { isPlainObject, parseExactJson, signedJson } from '../../services/serde/index.ts';
+import { isPlainObject, parseExactJson, signedJson } from '../../schemas/serde/index.ts';
 import { waitTime, WaitTimeoutError } from '../access/wait-time.ts';
 import type { AttachOptions } from '../api/index.ts';
 import { errorOf } from '../control/failures.ts';
-import { check, closedObject, text, warn } from '../../services/input/index.ts';
+import { check, closedObject, text, warn } from '../../input/index.ts';
 
 /** How long the other process may take for a response, in addition to the time of a wait, ms. */
 const RESPONSE_MS = 120_000;

@@ -1,12 +1,12 @@
 /** Converts records and matches to the JSON of the control API, and evaluates the parts of a match that JSON cannot carry. */
 import { types } from 'node:util';
 import { randomUuid, systemRandom, isInstant } from '../../base/index.ts';
-import { isPlainObject } from '../../services/serde/index.ts';
+import { isPlainObject } from '../../schemas/serde/index.ts';
 import type { ReceivedRecord, RecordMatch, RecordProperties, RecordToProduce } from '../api/index.ts';
 import { bytesComparison, passes, valueComparison } from '../records/comparing.ts';
 import { show } from '../records/describing.ts';
 import { matcher } from '../records/matching.ts';
-import { bytesOrNull, checkData, headerEntries, isAsymmetric, timestampOf } from '../../tools/target/index.ts';
+import { bytesOrNull, checkData, headerEntries, isAsymmetric, timestampOf } from '../../operations/target/index.ts';
 import { isReceived, received } from '../records/received.ts';
 
 type Json = Readonly<Record<string, unknown>>;

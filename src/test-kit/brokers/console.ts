@@ -4,7 +4,7 @@ import {
   type ConsoleControl,
   type ConsoleTarget,
   type RequestRow,
-} from '../../tools/console/index.ts';
+} from '../../front-ends/console/index.ts';
 import { errorName, isErrorCode } from '../../wire/index.ts';
 import type { TestBroker } from '../api/index.ts';
 import type { Kit } from '../assembly/kit.ts';

@@ -1,14 +1,8 @@
 /** Translates the options of `startBroker` and `startCluster` for the planner, which names them in its messages. */
 import * as v from 'valibot';
 import { MAX_PORT, silentLogger } from '../../base/index.ts';
-import {
-  MAX_BROKERS,
-  MAX_CONTROLLERS,
-  prepareStart,
-  readStartPlan,
-  surroundingRun,
-  type LaunchOptions,
-} from '../../launch/index.ts';
+import { MAX_BROKERS, MAX_CONTROLLERS, prepareStart, readStartPlan, surroundingRun } from '../../start/launch/index.ts';
+import type { LaunchOptions } from '../../start/settings/index.ts';
 import { imitationConfigs } from '../../server/index.ts';
 import {
   about,
@@ -26,10 +20,10 @@ import {
   warn,
   type PropertiesOf,
   type Schema,
-} from '../../services/input/index.ts';
-import { metricsConfigs } from '../../services/metrics/index.ts';
-import { registryConfigs } from '../../services/registry/index.ts';
-import { contentsProperties, readAllContents, usersOf } from '../../tools/contents/index.ts';
+} from '../../input/index.ts';
+import { metricsConfigs } from '../../metrics/index.ts';
+import { registryConfigs } from '../../schemas/registry/index.ts';
+import { contentsProperties, readAllContents, usersOf } from '../../operations/contents/index.ts';
 import type { Contents, TestBrokerOptions, TestClusterOptions } from '../api/index.ts';
 import { secure } from '../nodes/security.ts';
 import type { KitSettings } from '../nodes/settings.ts';

@@ -1,7 +1,7 @@
 import { randomUuid, systemRandom } from '../../base/index.ts';
 import { formatAddress } from '../../adapters/http/index.ts';
-import { createTopics, TOPIC_PROPERTIES } from '../../tools/target/index.ts';
-import { warnOfUnknown } from '../../services/input/index.ts';
+import { createTopics, TOPIC_PROPERTIES } from '../../operations/target/index.ts';
+import { warnOfUnknown } from '../../input/index.ts';
 import type { Snapshot, TestBroker } from '../api/index.ts';
 import { openTestConsole } from './console.ts';
 import { findingMethods } from '../../observing/index.ts';

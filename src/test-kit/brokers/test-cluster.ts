@@ -1,6 +1,6 @@
 import { formatAddress } from '../../adapters/http/index.ts';
-import { check, number, text } from '../../services/input/index.ts';
-import { spreadMetadata } from '../../tools/target/index.ts';
+import { check, number, text } from '../../input/index.ts';
+import { spreadMetadata } from '../../operations/target/index.ts';
 import type {
   ClusterBroker,
   ClusterController,

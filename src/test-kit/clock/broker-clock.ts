@@ -4,7 +4,7 @@ import type { Member } from '../../observing/index.ts';
 import { letConnectionsClose } from '../access/closing-connections.ts';
 import { ENDING, transactionalIdsIn } from '../access/transactions.ts';
 import type { AdvanceOptions, BrokerClock } from '../api/index.ts';
-import { check, closedObject } from '../../services/input/index.ts';
+import { check, closedObject } from '../../input/index.ts';
 import type { Traffic } from '../traffic/traffic.ts';
 import type { Activity } from '../access/waiting.ts';
 import { scheduleCompaction } from '../nodes/logs.ts';

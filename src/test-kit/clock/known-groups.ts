@@ -1,5 +1,5 @@
-import { check, listOf, text } from '../../services/input/index.ts';
-import { describeGroup } from '../../tools/target/index.ts';
+import { check, listOf, text } from '../../input/index.ts';
+import { describeGroup } from '../../operations/target/index.ts';
 import type { BrokerClock } from '../api/index.ts';
 import type { Kit } from '../assembly/kit.ts';
 

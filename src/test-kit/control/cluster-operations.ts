@@ -3,17 +3,7 @@ import * as v from 'valibot';
 import type { ClusterBroker, ClusterController, TestCluster } from '../api/index.ts';
 import { UnknownIdError, type Subject } from './ids.ts';
 import { operation, type Operation, type Operations } from './operation.ts';
-import {
-  about,
-  boolean,
-  duration,
-  listOf,
-  named,
-  object,
-  text,
-  whole,
-  type ObjectOf,
-} from '../../services/input/index.ts';
+import { about, boolean, duration, listOf, named, object, text, whole, type ObjectOf } from '../../input/index.ts';
 
 const brokerProperties = { nodeId: whole, address: text, state: v.picklist(['running', 'paused', 'stopped']) };
 const controllerProperties = { nodeId: whole, state: brokerProperties.state, isActive: boolean };

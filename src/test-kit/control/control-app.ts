@@ -4,7 +4,7 @@ import { unescape } from 'node:querystring';
 import { Hono } from 'hono';
 import { isLoopback, parseAddress, silentLogger, systemClock, type Logger } from '../../base/index.ts';
 import { readBody } from '../../adapters/http/index.ts';
-import { MAX_JSON_BYTES, readJson } from '../../services/input/index.ts';
+import { MAX_JSON_BYTES, readJson } from '../../input/index.ts';
 import { operations, overviewOf } from './control-operations.ts';
 import { failure, failureOf } from './failures.ts';
 import { openApi } from './open-api.ts';

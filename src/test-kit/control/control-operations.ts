@@ -21,7 +21,7 @@ import {
   text,
   whole,
   type TypeOf,
-} from '../../services/input/index.ts';
+} from '../../input/index.ts';
 import { faultRule } from '../faults/fault-schema.ts';
 
 /** The response to `GET /`. */

@@ -2,12 +2,13 @@
 import { systemClock, systemRandom } from '../../base/index.ts';
 import { HttpListener } from '../../adapters/http/index.ts';
 import { likeBroker } from '../../broker/index.ts';
-import type { ControlEndpoint, ControlledPlan, RunningBrokers } from '../../launch/index.ts';
+import type { ControlEndpoint } from '../../start/settings/index.ts';
+import type { ControlledPlan, RunningBrokers } from '../../start/launch/index.ts';
 import { imitationConfigs, ListenError } from '../../server/index.ts';
-import { registryConfigs } from '../../services/registry/index.ts';
+import { registryConfigs } from '../../schemas/registry/index.ts';
 import type { Contents, FaultRule, TestBroker, TestClusterOptions } from '../api/index.ts';
 import { consoleTarget } from '../brokers/console.ts';
-import { keepWarnings } from '../../services/input/index.ts';
+import { keepWarnings } from '../../input/index.ts';
 import { readFaults } from '../faults/faults-file.ts';
 import { watchFindings } from '../../observing/index.ts';
 import { clusterSettings } from '../brokers/options.ts';

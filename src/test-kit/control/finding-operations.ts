@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { describeFindings, FINDING_KINDS } from '../../observing/index.ts';
 import { operation, type Operations } from './operation.ts';
-import { about, integer, listOf, named, object, orNull, text, whole } from '../../services/input/index.ts';
+import { about, integer, listOf, named, object, orNull, text, whole } from '../../input/index.ts';
 
 const kind = named('FindingKind', v.picklist(FINDING_KINDS));
 

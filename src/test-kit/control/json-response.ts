@@ -1,5 +1,5 @@
 import { nextTurn, resultInSlices, type Clock, type Work } from '../../base/index.ts';
-import { signedJson } from '../../services/serde/index.ts';
+import { signedJson } from '../../schemas/serde/index.ts';
 
 /** Characters in one buffer. V8 keeps the parts of concatenated text, and millions of them slow down garbage collections. */
 const PIECE_LENGTH = 16 * 1024;

@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { API_VERSION, operations, overview } from './control-operations.ts';
 import { FAILURES } from './failures.ts';
 import { forkId, type Operation } from './operation.ts';
-import { about, jsonSchemaOf, listOf, named, object, text, type Schema } from '../../services/input/index.ts';
+import { about, jsonSchemaOf, listOf, named, object, text, type Schema } from '../../input/index.ts';
 
 const code = about(
   'Missing if the request is refused because it comes from a web page',

@@ -2,15 +2,7 @@ import * as v from 'valibot';
 import type { Snapshot } from '../api/index.ts';
 import type { Brokers, FaultIds, Ids, Subject } from './ids.ts';
 import type { Continuation } from './predicates.ts';
-import {
-  about,
-  closedObject,
-  text,
-  whole,
-  type ObjectOf,
-  type Properties,
-  type Schema,
-} from '../../services/input/index.ts';
+import { about, closedObject, text, whole, type ObjectOf, type Properties, type Schema } from '../../input/index.ts';
 
 export interface KnownObjects {
   readonly brokers: Brokers;

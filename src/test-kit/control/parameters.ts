@@ -1,7 +1,7 @@
 /** Reads the parameters of a request from its body and its query. */
-import { exactJson, isPlainObject, numberText, parseExactJson } from '../../services/serde/index.ts';
-import { anyObject, check, type Schema } from '../../services/input/index.ts';
-import { RECORD_PROPERTIES, TOPIC_PROPERTIES } from '../../tools/target/index.ts';
+import { exactJson, isPlainObject, numberText, parseExactJson } from '../../schemas/serde/index.ts';
+import { anyObject, check, type Schema } from '../../input/index.ts';
+import { RECORD_PROPERTIES, TOPIC_PROPERTIES } from '../../operations/target/index.ts';
 import type { Operation, Parameters } from './operation.ts';
 
 /** The known properties of the items of these parameters. Items may come from other libraries, so others get only a warning. */

@@ -3,7 +3,7 @@
  * language. A wait responds with questions about new records, and continues with the answers.
  */
 import { forEachInSlices, systemClock } from '../../base/index.ts';
-import { exactJson, isPlainObject } from '../../services/serde/index.ts';
+import { exactJson, isPlainObject } from '../../schemas/serde/index.ts';
 import type { ReceivedRecord, RecordMatch, RecordWaitOptions, TestBroker } from '../api/index.ts';
 import { matcher } from '../records/matching.ts';
 import { OMITTED } from '../records/omitted-fields.ts';

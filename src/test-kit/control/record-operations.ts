@@ -19,8 +19,8 @@ import {
   text,
   whole,
   type TypeOf,
-} from '../../services/input/index.ts';
-import { decodedProperties, recordBytes, recordProperties } from '../../tools/target/index.ts';
+} from '../../input/index.ts';
+import { decodedProperties, recordBytes, recordProperties } from '../../operations/target/index.ts';
 
 const recordToProduce = named(
   'RecordToProduce',

@@ -1,5 +1,5 @@
 import { operation, type Operations } from './operation.ts';
-import { about, listOf, named, object, whole } from '../../services/input/index.ts';
+import { about, listOf, named, object, whole } from '../../input/index.ts';
 import { faultRule } from '../faults/fault-schema.ts';
 
 export const turbulenceOperations: Operations = {

@@ -4,7 +4,7 @@ import { electLeaders, reassign } from '../../client/index.ts';
 import { partitionFor } from '../../coordinator/index.ts';
 import { GROUPS_TOPIC, TRANSACTIONS_TOPIC } from '../../server/index.ts';
 import { LeaveGroup } from '../../wire/messages/index.ts';
-import { spreadMetadata } from '../../tools/target/index.ts';
+import { spreadMetadata } from '../../operations/target/index.ts';
 import type { FaultEffect } from '../api/index.ts';
 import type { Nodes } from '../nodes/nodes.ts';
 import { missingReplicas } from '../nodes/replication.ts';

@@ -2,7 +2,7 @@
 import { milliseconds } from '../../base/index.ts';
 import { encodeMessage, ErrorCode, WireError } from '../../wire/index.ts';
 import { apis, type Api } from '../../wire/messages/index.ts';
-import { check } from '../../services/input/index.ts';
+import { check } from '../../input/index.ts';
 import type { FaultEffect, FaultRule } from '../api/index.ts';
 import { decisionSchema, ruleSchema } from './fault-schema.ts';
 import { obstacleTo } from './selecting.ts';

@@ -13,7 +13,7 @@ import {
   text,
   whole,
   type PropertiesOf,
-} from '../../services/input/index.ts';
+} from '../../input/index.ts';
 
 /** The largest number that the protocol has for a partition. */
 const MAX_PARTITION = 2 ** 31 - 1;

@@ -1,8 +1,8 @@
 import * as v from 'valibot';
 import { messageOf } from '../../base/index.ts';
 import type { FaultRule } from '../api/index.ts';
-import { check, readFile, readJson } from '../../services/input/index.ts';
-import { ContentsError } from '../../tools/contents/index.ts';
+import { check, readFile, readJson } from '../../input/index.ts';
+import { ContentsError } from '../../operations/contents/index.ts';
 import { checkRule } from './fault-checks.ts';
 
 /** Reads the JSON list of `--faults`. Throws ContentsError with the path and the reason. */

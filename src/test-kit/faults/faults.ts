@@ -3,7 +3,7 @@ import type { StoreFault, StoreOperation } from '../../adapters/object-store/ind
 import type { BegunRequest, RunRequest } from '../../server/index.ts';
 import { Fetch } from '../../wire/messages/index.ts';
 import type { Fault, FaultDecision, FaultRequest, FaultRule } from '../api/index.ts';
-import { check, warn, whole } from '../../services/input/index.ts';
+import { check, warn, whole } from '../../input/index.ts';
 import { Exchange, type TopicNames } from '../../observing/index.ts';
 import { postponed } from '../nodes/postponing.ts';
 import { checkWaitOptions, type Activity } from '../access/waiting.ts';

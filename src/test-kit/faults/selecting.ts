@@ -1,8 +1,7 @@
 /** Decides whether the filter of a rule selects a request or a file. */
 import type { FaultRule } from '../api/index.ts';
-import type { Exchange } from '../../observing/index.ts';
+import { fitsName, type Exchange } from '../../observing/index.ts';
 import { isAt, TOPIC_LISTS, type TopicPartition } from './partitions.ts';
-import { fitsName } from '../../observing/index.ts';
 import type { Api } from '../../wire/messages/index.ts';
 
 const COORDINATOR_KEYS = ['key', 'coordinatorKeys'];

@@ -6,9 +6,9 @@ import {
   type Controller,
   type NodeSettings,
 } from '../../broker/index.ts';
-import { fenceEarlierBrokers } from '../../launch/index.ts';
+import { fenceEarlierBrokers } from '../../start/launch/index.ts';
 import { MemoryQuorum, type QuorumBackup } from '../../adapters/quorum-store/index.ts';
-import { settle } from '../../tools/target/index.ts';
+import { settle } from '../../operations/target/index.ts';
 import { ControllerNode, type ControllerNodeOptions } from './controller-node.ts';
 import { allPartitions } from './logs.ts';
 import { storeOfProcess } from './node-store.ts';

@@ -1,4 +1,4 @@
-import { ownTarget, type ConsoleTarget } from '../../tools/console/index.ts';
+import { ownTarget, type ConsoleTarget } from '../../front-ends/console/index.ts';
 import type { Nodes } from './nodes.ts';
 
 /** The nodes as the console and the HTTP proxy reach them. */

@@ -2,14 +2,14 @@ import { assert, holdProcess, Sequence, systemClock } from '../../base/index.ts'
 import type { Broker } from '../../broker/index.ts';
 import { inProcessTransport, type Client, type Producer } from '../../client/index.ts';
 import { formatUrl } from '../../adapters/http/index.ts';
-import { TEST_CONTROLLER } from '../../launch/index.ts';
+import { TEST_CONTROLLER } from '../../start/launch/index.ts';
 import { THIS_BROKER, type MetadataImage, type Topic } from '../../metadata/index.ts';
 import { MemoryStore } from '../../adapters/object-store/index.ts';
-import type { HighestIds } from '../../services/registry/index.ts';
+import type { HighestIds } from '../../schemas/registry/index.ts';
 import { PortForwarder, type Address } from '../../adapters/network/index.ts';
 import type { QuorumBackup } from '../../adapters/quorum-store/index.ts';
 import { ListenError } from '../../server/index.ts';
-import { helperClient, type Target } from '../../tools/target/index.ts';
+import { helperClient, type Target } from '../../operations/target/index.ts';
 import { BrokerNode, type BrokerHooks } from './broker-node.ts';
 import type { ControllerNode } from './controller-node.ts';
 import { Controllers, STORE_ID } from './controllers.ts';

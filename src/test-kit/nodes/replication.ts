@@ -3,7 +3,7 @@ import { nextTurn, systemClock } from '../../base/index.ts';
 import { partitionName, type TopicPartition } from '../../client/index.ts';
 import type { PartitionLeader } from '../../replication/index.ts';
 import { ElectLeaders } from '../../wire/messages/index.ts';
-import { brokerBehind, inTime, settle, spreadMetadata } from '../../tools/target/index.ts';
+import { brokerBehind, inTime, settle, spreadMetadata } from '../../operations/target/index.ts';
 import { allPartitions, logOf, type LogEnd } from './logs.ts';
 import type { Nodes } from './nodes.ts';
 

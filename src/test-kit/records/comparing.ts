@@ -12,10 +12,10 @@ import {
   plainOf,
   tryExactJson,
   type Decoded,
-} from '../../services/serde/index.ts';
+} from '../../schemas/serde/index.ts';
 import type { AsymmetricMatcher } from '../api/index.ts';
 import { isOmitted, withDefaults } from './omitted-fields.ts';
-import { isAsymmetric, isWithoutJson, kindOf } from '../../tools/target/index.ts';
+import { isAsymmetric, isWithoutJson, kindOf } from '../../operations/target/index.ts';
 
 export interface Difference {
   /** Such as `value.items.0.price`. */

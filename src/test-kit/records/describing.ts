@@ -1,11 +1,11 @@
 /** The text of failed expectations. */
 import { isUtf8 } from 'node:buffer';
 import { types } from 'node:util';
-import { isPlainObject, numberText } from '../../services/serde/index.ts';
+import { isPlainObject, numberText } from '../../schemas/serde/index.ts';
 import type { ReceivedRecord, RecordMatch } from '../api/index.ts';
 import type { Difference } from './comparing.ts';
 import { received, type ReadRecord } from './received.ts';
-import { isAsymmetric } from '../../tools/target/index.ts';
+import { isAsymmetric } from '../../operations/target/index.ts';
 
 const MAX_CHARACTERS = 200;
 const MAX_PARTS = 20;

@@ -1,6 +1,6 @@
 /** What `waitForRecords` waits for: a number of matching records, or one record for each match of a list. */
 import type { RecordMatch, RecordWaitOptions } from '../api/index.ts';
-import { check, whole } from '../../services/input/index.ts';
+import { check, whole } from '../../input/index.ts';
 import { inAnyOrder, inOrder } from './assigning.ts';
 import { describeMatch, describeRecords, NearestRecords } from './describing.ts';
 import { compareEach, matcher } from './matching.ts';

@@ -10,8 +10,8 @@ import type {
   WaitOptions,
 } from '../api/index.ts';
 import { describeFindings } from '../../observing/index.ts';
-import { anyObject, check, warn } from '../../services/input/index.ts';
-import { kindOf } from '../../tools/target/index.ts';
+import { anyObject, check, warn } from '../../input/index.ts';
+import { kindOf } from '../../operations/target/index.ts';
 import { describeRecords } from './describing.ts';
 
 export interface MatcherOptions extends WaitOptions {

@@ -1,9 +1,9 @@
 import { types } from 'node:util';
 import * as v from 'valibot';
 import { forEachInSlices, systemClock } from '../../base/index.ts';
-import { isPlainObject } from '../../services/serde/index.ts';
+import { isPlainObject } from '../../schemas/serde/index.ts';
 import type { ReceivedRecord, RecordMatch, RecordPredicate, RecordProperties, RecordSchema } from '../api/index.ts';
-import { check, closedObject, whole } from '../../services/input/index.ts';
+import { check, closedObject, whole } from '../../input/index.ts';
 import {
   bytesOrNull,
   contentOf,
@@ -17,7 +17,7 @@ import {
   timestampOf,
   type HeaderEntry,
   type Side,
-} from '../../tools/target/index.ts';
+} from '../../operations/target/index.ts';
 import {
   allOf,
   bytesComparison,

@@ -2,11 +2,11 @@
  * Finds a function that selects nothing because it returns undefined, such as `(it) => it.value.drink` or
  * `(it) => expect(it.value).toBe('tea')`. Undefined is also the result of right functions, such as `(it) => it.key?.startsWith('a')`.
  */
-import { isPlainObject } from '../../services/serde/index.ts';
+import { isPlainObject } from '../../schemas/serde/index.ts';
 import type { ReceivedRecord, RecordPredicate } from '../api/index.ts';
 import type { Difference } from './comparing.ts';
 import { received, type ReadRecord } from './received.ts';
-import { RECORD_PROPERTIES } from '../../tools/target/index.ts';
+import { RECORD_PROPERTIES } from '../../operations/target/index.ts';
 
 /** Each kept record can cost one more call of the function. */
 const MAX_RECORDS = 100;

@@ -1,5 +1,5 @@
 /** Matchers for a field that a serializer leaves out, such as a zero field with `omitempty` in Go. */
-import { isPlainObject } from '../../services/serde/index.ts';
+import { isPlainObject } from '../../schemas/serde/index.ts';
 
 const GO_ZERO_TIME = '0001-01-01T00:00:00Z';
 const ZEROS: readonly unknown[] = [undefined, null, false, 0, '', GO_ZERO_TIME];

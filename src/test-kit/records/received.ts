@@ -1,10 +1,10 @@
 /** Decodes stored records, and converts them to the form that tests get. */
 import { isUtf8 } from 'node:buffer';
 import { forEachInSlices, systemClock } from '../../base/index.ts';
-import { SCHEMAS_TOPIC } from '../../services/registry/index.ts';
-import { DecodeError, hasSchemaId, idPath, schemaHeaderOf, Serde, type Decoded } from '../../services/serde/index.ts';
+import { SCHEMAS_TOPIC } from '../../schemas/registry/index.ts';
+import { DecodeError, hasSchemaId, idPath, schemaHeaderOf, Serde, type Decoded } from '../../schemas/serde/index.ts';
 import type { StoredRecord } from '../access/reading.ts';
-import { hasRegistry, registryOf, type Target } from '../../tools/target/index.ts';
+import { hasRegistry, registryOf, type Target } from '../../operations/target/index.ts';
 import type { ReceivedHeader, ReceivedRecord } from '../api/index.ts';
 
 /** A decoded key or value, with the subjects that have its schema. */

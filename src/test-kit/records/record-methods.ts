@@ -1,5 +1,5 @@
 import { mapInSlices, messageOf, milliseconds, systemClock } from '../../base/index.ts';
-import { hasSchemaId, isPlainObject } from '../../services/serde/index.ts';
+import { hasSchemaId, isPlainObject } from '../../schemas/serde/index.ts';
 import {
   appendRecords,
   encodeRecords,
@@ -8,17 +8,8 @@ import {
   RECORD_PROPERTIES,
   refuseUnencoded,
   unencodedParts,
-} from '../../tools/target/index.ts';
-import {
-  boolean,
-  check,
-  duration,
-  text,
-  warn,
-  warnOfUnknown,
-  whole,
-  type PropertiesOf,
-} from '../../services/input/index.ts';
+} from '../../operations/target/index.ts';
+import { boolean, check, duration, text, warn, warnOfUnknown, whole, type PropertiesOf } from '../../input/index.ts';
 import { TopicReader } from '../access/reading.ts';
 import type { RecordMethods, RecordWaitOptions } from '../api/index.ts';
 import type { Kit } from '../assembly/kit.ts';

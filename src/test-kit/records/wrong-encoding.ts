@@ -1,11 +1,11 @@
 /** Finds a match that selects nothing only because the topic has another encoding, such as the text `7` for a 4-byte integer. */
 import { isUtf8 } from 'node:buffer';
 import { types } from 'node:util';
-import { exactJson, numberText, parseExactJson } from '../../services/serde/index.ts';
+import { exactJson, numberText, parseExactJson } from '../../schemas/serde/index.ts';
 import type { Difference } from './comparing.ts';
 import { show } from './describing.ts';
 import type { ReadRecord } from './received.ts';
-import { isAsymmetric } from '../../tools/target/index.ts';
+import { isAsymmetric } from '../../operations/target/index.ts';
 
 /** The paths of a whole key, value or header. */
 const WHOLE = /^(?:(key|value)(?:Bytes)?$|headers\.)/;

@@ -1,10 +1,10 @@
 import type { Logger } from '../../base/index.ts';
 import { topicNameProblem, type MetadataImage } from '../../metadata/index.ts';
-import { SCHEMAS_TOPIC } from '../../services/registry/index.ts';
+import { SCHEMAS_TOPIC } from '../../schemas/registry/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { EndTxn, InitProducerId, WriteTxnMarkers } from '../../wire/messages/index.ts';
 import { partitionsIn } from '../faults/partitions.ts';
-import { warn } from '../../services/input/index.ts';
+import { warn } from '../../input/index.ts';
 import type { HiddenRecords } from '../nodes/earlier-transactions.ts';
 import { nameDoubt, type Exchange, type NameDoubt } from '../../observing/index.ts';
 import { uncheckedReads } from './unchecked-reads.ts';

@@ -3,7 +3,7 @@ import { topicConfig, type BrokerConfig } from '../../config/index.ts';
 import { ConfigResourceType, type MetadataImage, type Topic } from '../../metadata/index.ts';
 import { Produce } from '../../wire/messages/index.ts';
 import { partitionsProduced, type Exchange, type NamedTopic } from '../../observing/index.ts';
-import { warn } from '../../services/input/index.ts';
+import { warn } from '../../input/index.ts';
 
 /** Warns once for each topic about records that retention will delete soon, such as test data with timestamps of 1970. */
 export class RetentionWarning {

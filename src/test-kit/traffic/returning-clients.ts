@@ -1,7 +1,7 @@
 import type { Logger } from '../../base/index.ts';
 import type { ConnectionContext } from '../../server/index.ts';
 import { Produce } from '../../wire/messages/index.ts';
-import { warn } from '../../services/input/index.ts';
+import { warn } from '../../input/index.ts';
 import { firstBatchIn, type Exchange } from '../../observing/index.ts';
 
 /** A new client begins with one of the correlation ids up to this one. */

@@ -1,14 +1,14 @@
 import type { Clock, FaultHook } from '../../base/index.ts';
 import type { BrokerConfig } from '../../config/index.ts';
 import type { GroupEvent } from '../../groups/index.ts';
-import { surroundingRun, type SurroundingRun } from '../../launch/index.ts';
+import { surroundingRun, type SurroundingRun } from '../../start/launch/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import type { StoreFault, StoreOperation } from '../../adapters/object-store/index.ts';
 import type { Interceptor, RunRequest } from '../../server/index.ts';
 import type { Events } from '../faults/events.ts';
 import { Faults, type FaultsOptions } from '../faults/faults.ts';
 import { Exchange, Findings, GroupHistory, type Account } from '../../observing/index.ts';
-import { warn } from '../../services/input/index.ts';
+import { warn } from '../../input/index.ts';
 import type { BrokerHooks } from '../nodes/broker-node.ts';
 import type { Nodes } from '../nodes/nodes.ts';
 import { hasMemoryStore, type KitSettings } from '../nodes/settings.ts';

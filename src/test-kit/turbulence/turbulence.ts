@@ -1,10 +1,9 @@
 import { SeededRandom, systemRandom } from '../../base/index.ts';
-import { MAX_TURBULENCE_SEED } from '../../launch/index.ts';
+import { MAX_TURBULENCE_SEED } from '../../start/settings/index.ts';
 import type { FaultRule, TurbulenceOptions, TurbulenceReport } from '../api/index.ts';
 import type { TopicPartition } from '../faults/partitions.ts';
-import { stableName } from '../../observing/index.ts';
-import { check, closedObject, number } from '../../services/input/index.ts';
-import type { Exchange } from '../../observing/index.ts';
+import { stableName, type Exchange } from '../../observing/index.ts';
+import { check, closedObject, number } from '../../input/index.ts';
 import { ClientBugs } from './client-bugs.ts';
 import { DISTURBANCES, type Disturbance } from './disturbances.ts';
 

@@ -1,7 +1,7 @@
 /** A test can take a timeout for the absence of a topic, a group or lag, as `.not` does. A misspelt name must not give that verdict. */
 import { messageOf } from '../../base/index.ts';
-import { groupIdsOf } from '../../tools/target/index.ts';
-import { warn } from '../../services/input/index.ts';
+import { groupIdsOf } from '../../operations/target/index.ts';
+import { warn } from '../../input/index.ts';
 import type { Kit } from '../assembly/kit.ts';
 import { WaitTimeoutError } from '../access/wait-time.ts';
 

@@ -1,4 +1,5 @@
-import { byPartition, partitionName, shareOffsets, topicsOfGroup, type GroupDescription } from '../../client/index.ts';
+import { byPartition, partitionName, shareOffsets, type GroupDescription } from '../../client/index.ts';
+import { topicsOfGroup } from '../../operations/admin/index.ts';
 import { partitionsOfTopic, unreadRecords } from '../access/reading.ts';
 import type { Unreplicated } from '../access/replicating.ts';
 import type { Kit } from '../assembly/kit.ts';

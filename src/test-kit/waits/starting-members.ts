@@ -1,6 +1,6 @@
 import { milliseconds, systemClock } from '../../base/index.ts';
 import { byPartition, shareOffsets, type GroupDescription, type TopicPartition } from '../../client/index.ts';
-import { describeGroup, offsetsOfGroup } from '../../tools/target/index.ts';
+import { describeGroup, offsetsOfGroup } from '../../operations/target/index.ts';
 import type { WaitOptions } from '../api/index.ts';
 import type { Kit } from '../assembly/kit.ts';
 import { consumes, listedPartitions, missingSubscriptions, unownedPartitions } from './obstacles.ts';

@@ -1,6 +1,6 @@
 /** The waits for topics, groups and transactions. */
-import { check, text, whole } from '../../services/input/index.ts';
-import { describeGroup, spreadMetadata } from '../../tools/target/index.ts';
+import { check, text, whole } from '../../input/index.ts';
+import { describeGroup, spreadMetadata } from '../../operations/target/index.ts';
 import { letConnectionsClose } from '../access/closing-connections.ts';
 import { lastTransaction } from '../access/transactions.ts';
 import type { GroupDescription } from '../../client/index.ts';

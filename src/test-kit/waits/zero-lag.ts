@@ -1,12 +1,7 @@
-import {
-  byPartition,
-  partitionName,
-  topicsOfGroup,
-  type GroupDescription,
-  type PartitionOffset,
-} from '../../client/index.ts';
-import { check, listOf, text } from '../../services/input/index.ts';
-import { describeGroup, offsetsOfGroup } from '../../tools/target/index.ts';
+import { byPartition, partitionName, type GroupDescription, type PartitionOffset } from '../../client/index.ts';
+import { topicsOfGroup } from '../../operations/admin/index.ts';
+import { check, listOf, text } from '../../input/index.ts';
+import { describeGroup, offsetsOfGroup } from '../../operations/target/index.ts';
 import { partitionsOfTopic, unreadRecords } from '../access/reading.ts';
 import { noteLogEnds, type Unreplicated } from '../access/replicating.ts';
 import type { WaitOptions } from '../api/index.ts';

@@ -14,7 +14,7 @@ import {
 import { isSecretConfig, NODE_LISTENER } from '../../../config/index.ts';
 import { ConfigResourceType, NO_LEADER, type MetadataImage, type MetadataRecord } from '../../../metadata/index.ts';
 import { recordsOfImage } from '../../../metadata/rebuild/index.ts';
-import { SCHEMAS_TOPIC } from '../../../services/registry/index.ts';
+import { SCHEMAS_TOPIC } from '../../../schemas/registry/index.ts';
 import { DescribeConfigs } from '../../../wire/messages/index.ts';
 import type { ClusterState, Retention, SavedRecord, SavedTopic, SnapshotPart } from '../cluster-snapshot.ts';
 import { GROUPS_TOPIC, REWRITTEN_TOPICS, UNSAVED_TOPICS } from '../topic-names.ts';

@@ -2,8 +2,14 @@ import { describe, expect, test } from '@jest/globals';
 import { SeededRandom } from '../../../base/index.ts';
 import { arbitraryMessage, everyMessage, versionsOf } from '../../arbitrary-message-fixture.ts';
 import { WireError } from '../../wire-error.ts';
-import type { ConsumerOffsetsRecord, ShareGroupStateRecord, TransactionStateRecord } from './coordinator-logs.ts';
-import { consumerOffsetsLog, shareGroupStateLog, transactionStateLog } from './coordinator-logs.ts';
+import {
+  consumerOffsetsLog,
+  shareGroupStateLog,
+  transactionStateLog,
+  type ConsumerOffsetsRecord,
+  type ShareGroupStateRecord,
+  type TransactionStateRecord,
+} from './coordinator-logs.ts';
 
 describe('a committed offset', () => {
   const key = { group: 'g', topic: 'orders', partition: 1 };

@@ -1,0 +1,45 @@
+import { resolve } from 'node:path';
+import { Command } from 'commander';
+import { counted, writeReport, type Terminal } from '../../base/index.ts';
+import { defineOn } from '../session/action.ts';
+import { wholeNumber } from '../session/arguments.ts';
+import type { Session } from '../session/session.ts';
+import { exportCluster } from '../../operations/contents/index.ts';
+
+const MAX_RECORDS = 10_000;
+
+export function exportCommand(terminal: Terminal): Command {
+  const command = new Command('export')
+    .description('write the topics, configs, schemas, ACLs and quotas as a contents file, without passwords')
+    .argument(
+      '[file]',
+      'a .yaml or .json file, which is replaced; by default, YAML is printed (docs/starting/local-cluster.md)',
+    )
+    .option('--records <count>', 'also write this many of the last records of each topic', wholeNumber(0, MAX_RECORDS));
+  return defineOn(terminal)(command, exportToFile);
+}
+
+/** Writes nothing unless it has read everything. */
+async function exportToFile(
+  session: Session,
+  file: string | undefined,
+  { records }: { readonly records?: number },
+): Promise<void> {
+  const { output, terminal } = session;
+  // A topic's name or a slip of the shell's completion would replace another file.
+  if (file !== undefined && !/\.(ya?ml|json)$/i.test(file))
+    throw new Error(`${file} must end in .yaml or .json; without a file, the contents are printed`);
+  const source = {
+    client: await session.client(),
+    registry: () => session.registry(),
+    isRegistryNamed: (await session.properties()).has('schema.registry.url'),
+    note: (text: string) => output.note(text),
+  };
+  const isJson = file === undefined ? output.isJson : !/\.ya?ml$/i.test(file);
+  const { text, counts } = await exportCluster(source, { records, isJson });
+  if (file === undefined) return void (await output.write(text));
+  writeReport(resolve(terminal.cwd(), file), text);
+  const listed = Object.entries(counts).map(([noun, count]) => counted(count, noun));
+  const json = Object.fromEntries(Object.entries(counts).map(([noun, count]) => [`${noun.toLowerCase()}s`, count]));
+  await output.result({ file, ...json }, `Wrote ${listed.join(', ')} to ${file}.`);
+}

@@ -1,0 +1,77 @@
+import { Command, Option } from 'commander';
+import { repeatRuns, runWithBrokers } from '../../start/launch/index.ts';
+import { allowOption, checkKinds } from './finding-options.ts';
+import { launchOptions, startCommand, testKit } from './start-command.ts';
+import { repeatOption } from './turbulence-options.ts';
+
+/** The flags of `start` that have other defaults here. */
+const DESCRIPTIONS: Readonly<Record<string, string>> = {
+  '--port': 'port to listen on (default any free one)',
+  '--host': 'address to listen on (default localhost)',
+  '--data-dir': 'folder for all data, which then stays (default in memory)',
+  '--brokers': 'run a cluster of this many brokers',
+  '--controllers': 'with --brokers: this many controllers, of which one leads (default 1)',
+  '--metrics-port': 'port for /metrics and /health over HTTP, 0 for any free one (default none)',
+  '--schema-registry-port': 'port for the schema registry (default any free one)',
+  '--console-port': 'port for the web console (default none)',
+  '--secure':
+    'require TLS and a password; write the keys and settings for clients to this folder (default a temporary one)',
+  '--no-audit-log': 'do not log changes and failed sign-ins; by default, the levels info and debug log them',
+  '--log-format': 'format of log messages',
+  '--control': 'host:port for the control API (default a free port of this machine)',
+  '--turbulence':
+    'lose responses, move leaders and rebalance groups; the seed is a number, by default a random one (docs/testing/turbulence.md)',
+  '--faults': 'a JSON list of fault rules, such as turbulence prints',
+};
+
+export function runCommand(): Command {
+  const command = new Command('run')
+    .description('run a command with a broker, whose addresses are in its environment variables')
+    .usage('[options] -- <command...>')
+    .argument('<command...>', 'the program and its arguments (docs/testing/run.md)');
+  // Standard input belongs to the command.
+  const options = startCommand().options.filter(
+    ({ hidden, long }) => !hidden && long !== '--stop-with-stdin' && long !== '--detach',
+  );
+  for (const option of options) command.addOption(adapted(option));
+  command
+    .option('--no-client-variables', 'set no variables with the addresses of the broker for the command')
+    .option(
+      '--fail-on-findings',
+      'exit with 3 if the command succeeds, but its clients have findings (docs/testing/findings.md)',
+    )
+    .option('--all-findings', 'print each finding, instead of one example of each kind')
+    .addOption(allowOption('--allow-findings'))
+    .option('--findings-junit <file>', 'write the findings as JUnit XML')
+    .option('--findings-baseline <file>', 'accept the findings of this file, and exit with 3 if there are others')
+    .option('--update-baseline', 'with --findings-baseline: add the findings of this run to the file, or create it')
+    .option(
+      '--evidence <folder>',
+      'write the log, the last requests, the findings and the groups there (docs/testing/ci.md)',
+    )
+    .addOption(new Option('--finding-kinds-file <file>', 'for the runs of --repeat').hideHelp())
+    .addOption(repeatOption());
+  return command.action(async (words: string[]) => {
+    // Otherwise a flag such as --secure could take the program as its value.
+    if (process.argv.at(-words.length - 1) !== '--')
+      command.error('error: write -- before the command: ottla run -- npm test');
+    const launched = launchOptions(command);
+    await checkKinds(command, launched.allowFindings);
+    const { repeat = 1 } = command.opts<{ repeat?: number }>();
+    if (launched.updateBaseline === true && launched.findingsBaseline === undefined)
+      command.error('error: --update-baseline needs --findings-baseline FILE');
+    const fails = launched.failOnFindings === true || launched.findingsBaseline !== undefined;
+    if (repeat > 1 && launched.findingsJunit !== undefined && !fails)
+      command.error(
+        'error: with --repeat, --findings-junit needs --fail-on-findings: a later run would overwrite the findings',
+      );
+    return repeat > 1 ? repeatRuns(launched, repeat, words) : runWithBrokers(launched, words, testKit);
+  });
+}
+
+function adapted(option: Option): Option {
+  option.description = DESCRIPTIONS[option.long ?? ''] ?? option.description;
+  if (option.long === '--log-level') option.default('warn');
+  if (option.long === '--log-format') option.default('text');
+  return option;
+}

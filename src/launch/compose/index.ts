@@ -1,5 +1,0 @@
-/** Finds the Kafka of a compose file, runs its init scripts, and lets Compose start its other services. A start loads it on demand. */
-export { nodeFolders } from './data-folders.ts';
-export { startServices } from './other-services.ts';
-export { overrideFile } from './override-file.ts';
-export { readCompose } from './read-compose.ts';

@@ -1,0 +1,81 @@
+/** The contents of any cluster as a file. */
+import { MAX_JSON_BYTES } from '../../../input/index.ts';
+import { DEFAULT_SCHEMAS_TOPIC, exactJson } from '../../../schemas/serde/index.ts';
+import { allSucceeded, describeTopics, type Client } from '../../../client/index.ts';
+import { SENT_BACK_TOPIC } from '../../admin/index.ts';
+import { documentsOf, MAX_YAML_BYTES } from '../files/contents-input.ts';
+import { exportedRecords } from './records.ts';
+import { SchemaForms } from './schema-forms.ts';
+import { exportedSchemas, type SchemaSource } from './schemas.ts';
+import { exportedAcls, exportedQuotas, exportedTopics } from './settings.ts';
+
+export interface ExportOptions {
+  readonly records?: number | undefined;
+  readonly isJson: boolean;
+}
+
+export interface Exported {
+  readonly text: string;
+  /** By their noun. */
+  readonly counts: Readonly<Record<string, number>>;
+}
+
+/** A start creates these itself. */
+const OF_CLUSTER = [DEFAULT_SCHEMAS_TOPIC, SENT_BACK_TOPIC, '__remote_log_metadata'];
+
+export async function exportCluster(
+  source: SchemaSource & { readonly client: Client },
+  options: ExportOptions,
+): Promise<Exported> {
+  const [{ client, note }, { isJson }] = [source, options];
+  const described = allSucceeded(await describeTopics(client));
+  const topics = described.filter(({ name, isInternal }) => !isInternal && !OF_CLUSTER.includes(name));
+  const limit = isJson ? MAX_JSON_BYTES : MAX_YAML_BYTES;
+  const checkSize = (bytes: number): void => {
+    if (bytes <= limit) return;
+    throw new Error(
+      `a start reads up to ${limit / 1024 / 1024} MiB, and these contents have more: lower --records${isJson ? '' : ', or name a .json file'}`,
+    );
+  };
+  const textOf = isJson
+    ? (value: object) => `${exactJson(value, 2)}\n`
+    : (await import('../../../adapters/yaml/index.ts')).yamlText;
+  const readBack = async (value: unknown): Promise<unknown> => {
+    // As deep as a value lies in the file.
+    const [document] = await documentsOf(isJson ? '.json' : '.yaml', Buffer.from(textOf([[[[value]]]])));
+    return (document?.value as unknown[][][][])[0]?.[0]?.[0]?.[0];
+  };
+  const settings = {
+    topics: await exportedTopics(client, topics, note),
+    schemas: await exportedSchemas(source),
+    acls: await exportedAcls(client, note),
+    quotas: await exportedQuotas(client),
+  };
+  const records = await exportedRecords(client, topics, {
+    count: options.records ?? 0,
+    configs: new Map(settings.topics.map(({ name, config = {} }) => [name, config])),
+    forms: new SchemaForms(await source.registry(), settings.schemas, readBack),
+    checkSize,
+    note,
+  });
+  const parts = { ...settings, records };
+  // An empty list of ACLs would turn on the authorizer.
+  const filled = Object.entries(parts).filter(([name, part]) => name === 'topics' || Object.keys(part).length > 0);
+  let text = '';
+  try {
+    text = textOf(Object.fromEntries(filled));
+  } catch (error) {
+    // Indentation can make the text longer than a string can be.
+    if (Error.isError(error) && error.name === 'RangeError') checkSize(Infinity);
+    throw error;
+  }
+  checkSize(Buffer.byteLength(text));
+  const counts = {
+    topic: parts.topics.length,
+    subject: Object.keys(parts.schemas).length,
+    ACL: parts.acls.length,
+    quota: parts.quotas.length,
+    record: Object.values(parts.records).flat().length,
+  };
+  return { text, counts };
+}

@@ -1,0 +1,113 @@
+/** Topics, ACLs and quotas in the form of contents. */
+import {
+  allSucceeded,
+  compareNames,
+  describeAcls,
+  describeConfigs,
+  describeQuotas,
+  isKafkaError,
+  type Client,
+  type TopicDescription,
+} from '../../../client/index.ts';
+import { THROTTLE_CONFIGS } from '../../admin/index.ts';
+import { configSource, topicConfigs } from '../../../config/index.ts';
+import {
+  ACL_WILDCARD,
+  AclOperation,
+  AclPattern,
+  AclPermission,
+  AclResource,
+  type Acl,
+} from '../../../metadata/index.ts';
+import { ErrorCode } from '../../../wire/index.ts';
+import type { AclToCreate, DeclaredTopic, QuotaToSet } from '../../target/index.ts';
+import { aclText, nameOf } from '../apply/rights-differences.ts';
+
+type Note = (text: string) => void;
+
+/** So that two exports of one cluster are equal. */
+const sorted = <T>(all: readonly T[]): T[] =>
+  all.toSorted((one, other) => compareNames(JSON.stringify(one), JSON.stringify(other)));
+
+export async function exportedTopics(
+  client: Client,
+  topics: readonly TopicDescription[],
+  note: Note,
+): Promise<Exclude<DeclaredTopic, string>[]> {
+  const resources = topics.map(({ name }) => ({ type: 'topic' as const, name }));
+  const described = allSucceeded(await describeConfigs(client, resources));
+  // They name the replicas of a move.
+  const throttles: readonly string[] = Object.values(THROTTLE_CONFIGS.replicas);
+  const unknown = new Set<string>();
+  const exported = topics.map(({ name, partitions }, at) => {
+    const own = (described[at]?.configs ?? []).flatMap(({ name: config, value, configSource: source, isSensitive }) => {
+      if (source !== configSource.topic || throttles.includes(config)) return [];
+      if (config === 'remote.storage.enable' && value === 'true') {
+        note(`Left out: ${config} of ${name}, which a broker without tiered storage refuses.`);
+        return [];
+      }
+      if (topicConfigs.has(config) && !isSensitive && value !== null) return [[config, value] as const];
+      unknown.add(config);
+      return [];
+    });
+    return {
+      name,
+      partitions: partitions.length,
+      replicationFactor: partitions.reduce((least, { replicas }) => Math.min(least, replicas.length), Infinity),
+      ...(own.length > 0 && { config: Object.fromEntries(own) }),
+    };
+  });
+  if (unknown.size > 0) note(`Left out, because Apache Kafka has no such topic config: ${[...unknown].join(', ')}.`);
+  return exported;
+}
+
+function resourceOf({ resourceType, resourceName, patternType }: Acl): Partial<AclToCreate> | undefined {
+  const isPrefix = patternType === AclPattern.prefixed;
+  // Contents read this as all names, which would widen the rule.
+  if (isPrefix && (resourceName === ACL_WILDCARD || resourceType === AclResource.Cluster)) return undefined;
+  const byType: Readonly<Record<number, Partial<AclToCreate>>> = {
+    [AclResource.Topic]: { topic: resourceName },
+    [AclResource.Group]: { group: resourceName },
+    [AclResource.TransactionalId]: { transactionalId: resourceName },
+    [AclResource.Cluster]: { cluster: true },
+  };
+  return byType[resourceType] && { ...byType[resourceType], ...(isPrefix && { prefixed: true }) };
+}
+
+export async function exportedAcls(client: Client, note: Note): Promise<AclToCreate[]> {
+  const acls = await describeAcls(client).catch((error: Error) =>
+    isKafkaError(error) && error.code === ErrorCode.SECURITY_DISABLED ? [] : Promise.reject(error),
+  );
+  const rules = acls.flatMap((acl) => {
+    const { principal, host, permissionType, operation } = acl;
+    const resource = resourceOf(acl);
+    if (resource === undefined)
+      note(`Left out, because contents have no form for it: for ${principal}, ${aclText(acl)}.`);
+    const rule = {
+      principal,
+      ...resource,
+      ...(permissionType === AclPermission.deny && { deny: true }),
+      ...(host !== ACL_WILDCARD && { host }),
+    };
+    return resource === undefined ? [] : { rule, operation: nameOf(AclOperation, operation) };
+  });
+  if (rules.length > 0)
+    note(
+      'The ACLs turn on the authorizer of a start, and their users are not exported. Start with --secure to be a super user.',
+    );
+  const joined = [...Map.groupBy(rules, ({ rule }) => JSON.stringify(rule)).values()].map((all) => ({
+    ...(all[0] as (typeof rules)[number]).rule,
+    operations: all.map(({ operation }) => operation).sort(),
+  }));
+  return sorted(joined);
+}
+
+export async function exportedQuotas(client: Client): Promise<QuotaToSet[]> {
+  const quotas = (await describeQuotas(client)).map(({ entity: { user, 'client-id': clientId, ip }, values }) => ({
+    ...(user !== undefined && { user }),
+    ...(clientId !== undefined && { clientId }),
+    ...(ip !== undefined && { ip }),
+    limits: Object.fromEntries(sorted(Object.entries(values))),
+  }));
+  return sorted(quotas);
+}

@@ -1,0 +1,16 @@
+import { systemClock } from '../../../base/index.ts';
+import { brokerTransport } from '../../../client/index.ts';
+import type { ContentsTarget } from '../../../start/settings/index.ts';
+import { helperClient, type Target } from '../../target/index.ts';
+
+/** Works on a broker or a local cluster of the command. */
+export async function withTargetOf(
+  running: ContentsTarget,
+  work: (target: Target) => Promise<void>,
+  timeoutMs?: number,
+): Promise<void> {
+  const { access, schemaRegistry, image } = running;
+  const client = helperClient('local' in access ? brokerTransport(access) : access, timeoutMs);
+  const target = { client, schemaRegistry, image, clock: systemClock, brokers: () => [], ready: async () => {} };
+  await work(target).finally(() => client.close());
+}

@@ -1,0 +1,67 @@
+/** What passes between the script of a container and the programs that it calls. */
+import type { Variables } from '../../image/index.ts';
+
+/** Stands in a text for a part that only the container would know. */
+export const UNKNOWN = '\uffff';
+export const SHELL = /^(ba|a|da)?sh$/;
+/** Programs that run the command after their own arguments. */
+export const WRAPPER = /^(command|env|nohup|sudo|timeout|tini|dumb-init|dockerize|wait[-_]for([-_]it)?)$/;
+
+export interface Call {
+  /** Without its folder and without `.sh`. */
+  readonly name: string;
+  readonly path: string;
+  readonly args: readonly string[];
+  readonly environment: Variables;
+  /** Reads standard input. */
+  readonly input: () => Buffer;
+  /** Undefined for a file that is neither mounted nor written by the script. */
+  readonly read: (path: string) => Promise<string | undefined>;
+}
+
+export interface Answer {
+  readonly status: number;
+  /** Undefined if only the status is known. */
+  readonly stdout?: string;
+  readonly stderr?: string;
+}
+
+/** Each function gives undefined for what Ottla does not have. */
+export interface Programs {
+  readonly run: (call: Call) => Promise<Answer | undefined>;
+  /** Answers a request of `curl`, without a connection. */
+  readonly request: (request: Request) => Promise<Response> | undefined;
+  /** A rehearsal goes on after each unknown result. */
+  readonly isRehearsal: boolean;
+}
+
+export interface Outcome {
+  /** `endless` if it was stopped at a limit. Undefined if an unknown result decides it. */
+  readonly status: number | 'endless' | undefined;
+  /** The lines with a program that Ottla does not have. */
+  readonly skipped: readonly string[];
+  /** The line at which it was stopped, because its later changes of a cluster cannot be known. */
+  readonly refusal?: { readonly line: string; readonly reason: string } | undefined;
+  /** The texts of all scripts that it has begun. */
+  readonly scripts: readonly string[];
+}
+
+export const programName = (path: string): string => path.replace(/^.*\/|\.sh$/g, '');
+
+/** The call that starts the server of a container. */
+export interface ServerStart extends Pick<Call, 'name' | 'args' | 'environment'> {
+  /** The text of the file that `kafka-server-start` gets, if that is mounted or written by the command. */
+  readonly properties: string | undefined;
+}
+
+/** What a command does if each program succeeds. */
+export interface Trace extends Pick<Outcome, 'skipped'> {
+  readonly server: ServerStart | undefined;
+  readonly calls: readonly Pick<Call, 'name' | 'args'>[];
+  /** Whether it has a program that changes a cluster, even in a branch that was not taken. */
+  readonly hasAdminProgram: boolean;
+  /** Whether it writes records, and then ends. */
+  readonly hasRecords: boolean;
+  /** Whether it writes to a schema registry. */
+  readonly hasSchemas: boolean;
+}

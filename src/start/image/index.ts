@@ -1,0 +1,15 @@
+/** What the variables and files of a container mean for its broker, and what `ottla start` does as the program of Ottla's image. */
+export { thisContainer } from './container.ts';
+export { clusterFolderNotes, ImageStart, openImage } from './image-start.ts';
+export { followController, writeImageState, writeProxyState } from './image-state.ts';
+export { advertisesHostName, listenerConfigs } from './listener-configs.ts';
+export { securityConfigs } from './security-configs.ts';
+export { topicsToCreate } from './topics-variable.ts';
+export {
+  BITNAMI_CONFIG_FOLDERS,
+  refuse,
+  resolveVariables,
+  variableNotes,
+  type Container,
+  type Variables,
+} from './variables.ts';

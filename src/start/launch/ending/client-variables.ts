@@ -1,0 +1,114 @@
+/** The environment in which `ottla run` starts its command. */
+import { resolve } from 'node:path';
+import { diskFileSystem, isLoopback } from '../../../base/index.ts';
+import type { ProjectService } from '../../project/index.ts';
+import { formatAddress } from '../../../adapters/http/index.ts';
+import { readPropertiesFile, type Properties } from '../../../config/index.ts';
+import { DEFAULT_SECURE_FOLDER } from '../plan/secure-folder.ts';
+import type { RunningBrokers } from '../runners/running.ts';
+import type { StartPlan } from '../plan/start-plan.ts';
+import { clientAddresses } from './ready-message.ts';
+
+export interface ClientAddresses {
+  readonly bootstrapServers: string;
+  readonly registryUrl?: string | undefined;
+  readonly proxyUrl?: string | undefined;
+  readonly controlUrl?: string | undefined;
+  readonly controlToken?: string | undefined;
+  /** The folder with the settings for clients, of `--secure`. */
+  readonly secureFolder?: string | undefined;
+}
+
+export function runAddresses(plan: StartPlan, running: RunningBrokers): ClientAddresses {
+  const { control, secure } = plan.options;
+  const { isSecured, ...addresses } = clientAddresses(plan, running);
+  const host = control === undefined || ['', '0.0.0.0', '::'].includes(control.host) ? 'localhost' : control.host;
+  return {
+    ...addresses,
+    controlUrl: control && `http://${formatAddress({ host, port: running.controlPort ?? 0 })}`,
+    proxyUrl: running.proxyUrl,
+    controlToken: control?.token,
+    secureFolder: isSecured ? resolve(typeof secure === 'string' ? secure : DEFAULT_SECURE_FOLDER) : undefined,
+  };
+}
+
+/** Quarkus reads KAFKA_BOOTSTRAP_SERVERS. Spring Boot prefers the name without the last underscore. */
+const BOOTSTRAP = [
+  'KAFKA_BOOTSTRAP_SERVERS',
+  'KAFKA_BROKERS',
+  'OTTLA_CLIENT_BOOTSTRAP_SERVERS',
+  'SPRING_KAFKA_BOOTSTRAP_SERVERS',
+  'SPRING_KAFKA_BOOTSTRAPSERVERS',
+];
+const REGISTRY = [
+  'SCHEMA_REGISTRY_URL',
+  'SPRING_KAFKA_PROPERTIES_SCHEMA_REGISTRY_URL',
+  'MP_MESSAGING_CONNECTOR_SMALLRYE_KAFKA_SCHEMA_REGISTRY_URL',
+];
+
+/** These would take precedence, and lead the command to another cluster. */
+const OF_OTHER_CLUSTERS =
+  /^(OTTLA_(PROFILE|COMMAND_CONFIG|CONTROL_TOKEN|CLIENT_.+)|SPRING_KAFKA_\w+_BOOTSTRAP_?SERVERS)$/;
+
+export function clientVariables(inherited: NodeJS.ProcessEnv, addresses: ClientAddresses): NodeJS.ProcessEnv {
+  const { bootstrapServers, registryUrl, proxyUrl, controlUrl, controlToken, secureFolder } = addresses;
+  return {
+    ...Object.fromEntries(Object.entries(inherited).filter(([name]) => !OF_OTHER_CLUSTERS.test(name))),
+    ...(secureFolder !== undefined && securityVariables(secureFolder)),
+    ...Object.fromEntries(BOOTSTRAP.map((name) => [name, bootstrapServers])),
+    // Without a registry, the command must not get that of another cluster.
+    ...Object.fromEntries(REGISTRY.map((name) => [name, registryUrl])),
+    OTTLA_PROXY_URL: proxyUrl,
+    OTTLA_CONTROL_URL: controlUrl,
+    OTTLA_CONTROL_TOKEN: controlToken,
+  };
+}
+
+/** The addresses of all clusters of a start. */
+export function listenersOf(running: RunningBrokers): Listeners {
+  const clusters = [running, ...(running.further ?? [])];
+  return {
+    listeners: clusters.flatMap((each) => each.brokers.flatMap(({ addresses }) => addresses)),
+    registries: clusters.flatMap(({ registryPort: port }) => (port === undefined ? [] : { host: 'localhost', port })),
+  };
+}
+
+export type Listeners = Pick<ProjectService, 'listeners' | 'registries'>;
+
+/** Under `--compose`, tests keep their addresses: each one that the user has set stays. */
+export function withOwnVariables(
+  ours: NodeJS.ProcessEnv,
+  inherited: NodeJS.ProcessEnv,
+  { listeners: brokers, registries }: Listeners,
+): { readonly variables: NodeJS.ProcessEnv; readonly warnings: string[] } {
+  const isOfBrokers = (name: string): boolean =>
+    BOOTSTRAP.includes(name) || /^SPRING_KAFKA_\w+_BOOTSTRAP_?SERVERS$/.test(name);
+  const own = Object.entries(inherited).filter(
+    ([name, value]) => value && (isOfBrokers(name) || REGISTRY.includes(name) || name.startsWith('OTTLA_CLIENT_')),
+  );
+  const warnings = own.flatMap(([name, value = '']) => {
+    const [kind, addresses] = isOfBrokers(name) ? ['broker', brokers] : ['schema registry', registries];
+    const isOfRun = [...value.matchAll(/([\w.-]+|\[[\d:a-f]+\]):(\d+)/gi)].some(([, host = '', port]) =>
+      addresses.some(
+        (each) => each.port === Number(port) && (each.host === host || isLoopback(host.replace(/[[\]]/g, ''))),
+      ),
+    );
+    const isAddress = isOfBrokers(name) || REGISTRY.includes(name);
+    return isAddress && !isOfRun ? `${name} keeps the value that you have set, which names no ${kind} of this run` : [];
+  });
+  return { variables: { ...ours, ...Object.fromEntries(own) }, warnings };
+}
+
+function securityVariables(folder: string): NodeJS.ProcessEnv {
+  const read = (file: string): Properties =>
+    readPropertiesFile(diskFileSystem.readFile(`${folder}/${file}`))?.properties ?? new Map();
+  const named = (prefix: string, properties: Properties): [string, string][] =>
+    [...properties].map(([name, value]) => [prefix + name.toUpperCase().replaceAll('.', '_'), value]);
+  const ofJava = read('client.properties');
+  return Object.fromEntries([
+    ...named('KAFKA_', read('librdkafka.conf')),
+    ...named('KAFKA_', ofJava),
+    ...named('SPRING_KAFKA_PROPERTIES_', ofJava),
+    ['OTTLA_COMMAND_CONFIG', `${folder}/client.properties`],
+  ]);
+}

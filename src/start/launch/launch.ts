@@ -1,0 +1,98 @@
+import { bootId, bootTimeMs, openFileLimit, systemClock, systemRandom } from '../../base/index.ts';
+import { useLightHttpClasses } from '../../adapters/http/index.ts';
+import { readComposePlan } from './plan/compose-plan.ts';
+import { openImage } from '../image/index.ts';
+import { finishStart } from './ending/finish-start.ts';
+import type { LaunchOptions } from '../settings/index.ts';
+import { prepareStart, readStartPlan, type StartPlan } from './plan/start-plan.ts';
+import { exitWith, isUserError, openLog, Stopping } from '../process/index.ts';
+import { filesOfContents } from './project/inputs.ts';
+import { withOccupant } from './project/occupant.ts';
+import {
+  dataFoldersOf,
+  joinProject,
+  recordReady,
+  registerDetached,
+  registerForeground,
+} from './project/project-start.ts';
+import { runComposed } from './runners/composed.ts';
+import { runControlled } from './runners/controlled.ts';
+import { runInChildren } from './runners/in-children.ts';
+import { runInProcess } from './runners/in-process.ts';
+import { removeSecretsFile } from './runners/secrets-file.ts';
+import { findSupervisor } from './runners/supervisor.ts';
+import type { Host, Running, RunningBrokers, TestKit } from './runners/running.ts';
+
+/**
+ * Runs a broker, a controller or a local cluster until the process is stopped.
+ * @param warnings those of the caller, which belong into the log
+ * @param onReady starts a command of the user instead of printing the ready message
+ */
+export async function launch(
+  options: LaunchOptions,
+  testKit: TestKit,
+  warnings: readonly string[],
+  onReady?: (plan: StartPlan, running: RunningBrokers, stopping: Stopping, readyMessage: string) => void,
+): Promise<void> {
+  const supervisor = findSupervisor();
+  const { logger, forBroker } = openLog(options, supervisor && { broker: supervisor.nodeId });
+  const stopping = new Stopping(logger, onReady !== undefined);
+  supervisor?.onEnded(() => {
+    if (options.secrets !== undefined) removeSecretsFile(options.secrets);
+    stopping.supervisorEnded();
+  });
+  if (options.stopWithStdin === true) stopping.followInput(process.stdin);
+  if (supervisor === undefined) for (const warning of warnings) logger.warn(warning);
+  try {
+    if (supervisor !== undefined) await joinProject(supervisor.nodeId);
+    let registration = options.detach === true ? await registerDetached(options, stopping, testKit) : undefined;
+    // `ottla run --compose` waits for this start. Other starts register after their ready message, which then comes earlier.
+    if (options.compose !== undefined) registration ??= await registerForeground(options, stopping);
+    const container = options.image === undefined ? undefined : openImage(options, process.env, logger);
+    if (options.writeProperties !== undefined) return container?.writeProperties(options.writeProperties);
+    const contents = await testKit.readContents(options);
+    const files = filesOfContents(contents);
+    const input = { logger, variables: process.env, contents, container };
+    const { compose } = options;
+    const plan = await (compose === undefined
+      ? readStartPlan(options, input)
+      : readComposePlan(compose, options, input));
+    if (options.check === true) return;
+    registration?.planned(dataFoldersOf(plan));
+    prepareStart(plan, logger);
+    const environment = {
+      fs: plan.fs,
+      clock: systemClock,
+      random: systemRandom,
+      isInMemory: plan.isInMemory,
+      isPreloaded: plan.isPreloaded,
+      ...(!plan.isInMemory && { bootTimeMs, bootId }),
+      openFileLimit,
+      ...forBroker,
+    };
+    const host = { environment, logger, stopping, testKit, startedMs: 0 };
+    const running = await run(plan, host);
+    let readyMessage: string | undefined;
+    const print = (message: string): void => {
+      readyMessage = message;
+      if (options.detach !== true) process.stdout.write(message);
+    };
+    const announce = (brokers: RunningBrokers, message: string): void =>
+      onReady === undefined ? print(message) : onReady(plan, brokers, stopping, message);
+    const { webConsole, proxyUrl } = await finishStart(plan, running, host, supervisor, announce, print);
+    if (readyMessage === undefined || stopping.isRequested) return;
+    const started = { plan, running, readyMessage, consoleUrl: webConsole?.url, proxyUrl, files };
+    if ('brokers' in running) registration ??= await registerForeground(options, stopping);
+    if (registration !== undefined) recordReady(registration, options, started);
+  } catch (error) {
+    if (!isUserError(error)) throw error;
+    exitWith(await withOccupant(error, options.compose !== undefined));
+  }
+}
+
+function run(plan: StartPlan, host: Host): Promise<Running> {
+  if (plan.compose !== undefined) return runComposed(plan, plan.compose, host);
+  if (plan.options.isTest === true) return runControlled(plan, host);
+  useLightHttpClasses();
+  return plan.cluster === undefined ? runInProcess(plan, host) : runInChildren(plan, plan.cluster, host);
+}

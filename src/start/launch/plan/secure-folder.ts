@@ -1,0 +1,253 @@
+import { hostname } from 'node:os';
+import { resolve } from 'node:path';
+import { STANDARD_AUTHORIZER } from '../../../security/authorization/index.ts';
+import { diskFileSystem, shellWord, systemClock, systemRandom, writePrivateFiles } from '../../../base/index.ts';
+import { UnusableConfigError, type NodeSettings } from '../../../broker/index.ts';
+import {
+  jaasText,
+  listenerProtocol,
+  NODE_LISTENER,
+  readPropertiesFile,
+  type Properties,
+} from '../../../config/index.ts';
+import { propertiesText, wordsOf, type StartOptions } from '../../settings/index.ts';
+
+export const DEFAULT_SECURE_FOLDER = './ottla-security';
+
+const USER = 'admin';
+const BROKER_FILE = 'broker.properties';
+const FILES = [
+  BROKER_FILE,
+  'broker.pem',
+  'ca.pem',
+  'client.properties',
+  'librdkafka.conf',
+  'client.py',
+  'kafkajs.cjs',
+  'schema-registry.cjs',
+];
+const PLAIN = 'listener.name.sasl_ssl.plain.sasl.jaas.config';
+
+/** A folder with keys, certificates and settings for the broker and its clients (`--secure`). */
+export interface SecureFolder {
+  /** Configs of the broker. */
+  readonly properties: Properties;
+  /** Stores new keys, which only the owner can read. Throws UnusableConfigError or FileError. */
+  write(): void;
+  /**
+   * Writes the settings of clients, and returns lines that explain them.
+   * @param registryUrl undefined without a schema registry
+   * @param clients who needs these settings
+   */
+  describe(bootstrapServers: string, registryUrl: string | undefined, clients?: string): string;
+}
+
+const WITH_ACLS = [
+  ['authorizer.class.name', STANDARD_AUTHORIZER],
+  ['super.users', `User:${USER}`],
+] as const;
+
+/** Undefined without `--secure`. Rejects with UnusableConfigError. */
+export async function secureFolder({ secure, acls, host }: StartOptions): Promise<SecureFolder | undefined> {
+  if (secure === undefined) {
+    if (acls !== true) return undefined;
+    const message = '--acls needs --secure, because clients without a password are all the same user';
+    throw new UnusableConfigError([{ name: '--acls', message }]);
+  }
+  const folder = await readSecureFolder(secure === true ? DEFAULT_SECURE_FOLDER : secure, host);
+  if (acls !== true) return folder;
+  // The super users of the folder's own file stay.
+  return { ...folder, properties: new Map([...WITH_ACLS, ...folder.properties]) };
+}
+
+/** Without the listener that the nodes of a local cluster have for each other. */
+export const listenerNames = ({ listeners, controllerListeners }: NodeSettings): string[] =>
+  (listeners.length > 0 ? listeners : controllerListeners)
+    .map(({ name }) => name)
+    .filter((name) => name !== NODE_LISTENER);
+
+/** Throws UnusableConfigError if other configs undo `--secure` or `--acls`. */
+export function refuseUndoneSecurity(settings: NodeSettings, options: StartOptions): void {
+  const say = wordsOf(options);
+  if (options.acls === true && !settings.config.get('authorizer.class.name')) {
+    const message = '--acls would have no effect, because authorizer.class.name is set to nothing: remove that setting';
+    throw new UnusableConfigError([{ name: 'authorizer.class.name', message }]);
+  }
+  const names = listenerNames(settings);
+  if (names.some((name) => listenerProtocol(settings.config, name) !== 'PLAINTEXT')) return;
+  const message =
+    `${say('--secure')} would have no effect, because a file, a variable or ${say('--config')} sets listeners to ${names.join(', ')}, ` +
+    'without TLS and passwords: remove that setting, or use SASL_SSL://host:port';
+  throw new UnusableConfigError([{ name: 'listeners', message }]);
+}
+
+/** Reads the folder, or makes new keys and a new password in memory. */
+export async function readSecureFolder(path: string, host: string | undefined): Promise<SecureFolder> {
+  const folder = resolve(path);
+  const file = `${folder}/${BROKER_FILE}`;
+  let unwritten = diskFileSystem.info(file) === undefined ? await newFiles(folder, host) : undefined;
+  const read = readPropertiesFile(unwritten ? Buffer.from(unwritten[BROKER_FILE]) : diskFileSystem.readFile(file));
+  if (read === undefined) throw new UnusableConfigError([{ name: '--secure', message: `${file} is not a text file` }]);
+  const properties = new Map(read.properties);
+  const { readJaas } = await import('../../../security/authentication/index.ts');
+  const jaas = readJaas(properties.get(PLAIN) ?? '');
+  const password = typeof jaas === 'string' ? undefined : jaas.options.get(`user_${USER}`);
+  return {
+    properties,
+    write() {
+      if (unwritten !== undefined) {
+        // Another start may have been faster.
+        refuseUsedFolder(folder);
+        writePrivateFiles(folder, unwritten);
+        unwritten = undefined;
+      }
+      ignoreInGit(folder);
+    },
+    describe: (bootstrapServers, registryUrl, clients = 'Clients') => {
+      if (password === undefined) return `${clients} need TLS and a password`;
+      const options = { folder, bootstrapServers, registryUrl, password };
+      writePrivateFiles(folder, {
+        ...clientFiles(options),
+        ...(registryUrl && { 'schema-registry.cjs': registryModule(options) }),
+      });
+      const inShell = (name: string): string => shellWord(`${folder}/${name}`);
+      const inCode = (name: string): string => `'${folder.replace(/['\\]/g, '\\$&')}/${name}'`;
+      return [
+        `${clients} need TLS and a password. Their settings for user ${USER} are in ${folder}:`,
+        `  Java, and Apache Kafka's tools   kafka-topics.sh --bootstrap-server ${bootstrapServers} --command-config ${inShell('client.properties')} --list`,
+        `  librdkafka, kcat                 kcat -F ${inShell('librdkafka.conf')} -L`,
+        `  kafkajs                          new Kafka(require(${inCode('kafkajs.cjs')}))`,
+        `  Python                           Producer(runpy.run_path(${inCode('client.py')})['config'])`,
+        ...(registryUrl === undefined
+          ? []
+          : [
+              `  schema registry                  curl --cacert ${inShell('ca.pem')} -u ${USER} ${registryUrl}/subjects`,
+            ]),
+      ].join('\n');
+    },
+  };
+}
+
+/** Lists the files by name, because the folder may have other files of the user. Keeps the lines of an existing `.gitignore`. */
+function ignoreInGit(folder: string): void {
+  const path = `${folder}/.gitignore`;
+  const before =
+    diskFileSystem.info(path) === undefined ? '/.gitignore\n' : diskFileSystem.readFile(path).toString('utf8');
+  const lines = before.split(/\r?\n/);
+  const missing = FILES.map((name) => `/${name}`).filter((line) => !lines.includes(line));
+  if (missing.length > 0) writePrivateFiles(folder, { '.gitignore': [before.trimEnd(), ...missing, ''].join('\n') });
+}
+
+function refuseUsedFolder(folder: string): void {
+  const existing = FILES.find((name) => diskFileSystem.info(`${folder}/${name}`) !== undefined);
+  if (existing !== undefined) {
+    const message = `--secure would overwrite ${folder}/${existing}: name another folder, or remove the file`;
+    throw new UnusableConfigError([{ name: '--secure', message }]);
+  }
+}
+
+async function newFiles(
+  folder: string,
+  host: string | undefined,
+): Promise<Record<'ca.pem' | 'broker.pem' | typeof BROKER_FILE, string>> {
+  refuseUsedFolder(folder);
+  const { newSecurity } = await import('../../../security/authentication/certificates/index.ts');
+  const password = systemRandom.bytes(18).toString('base64url');
+  const isName = host !== undefined && !['', '0.0.0.0', '::', '*'].includes(host);
+  const hosts = [...new Set(['localhost', '127.0.0.1', '::1', hostname(), ...(isName ? [host] : [])])];
+  const { authority, server, properties } = newSecurity(
+    { hosts, users: new Map([[USER, password]]) },
+    { clock: systemClock, random: systemRandom },
+  );
+  const settings = [
+    ...properties,
+    ['listeners', 'SASL_SSL://:9092'],
+    ['ssl.keystore.location', `${folder}/broker.pem`],
+    ['ssl.truststore.location', `${folder}/ca.pem`],
+  ];
+  return {
+    'ca.pem': authority.certificatePem,
+    'broker.pem': server.keyPem + server.certificatePem,
+    [BROKER_FILE]: propertiesText(settings),
+  };
+}
+
+interface ClientOptions {
+  readonly folder: string;
+  readonly bootstrapServers: string;
+  readonly registryUrl: string | undefined;
+  readonly password: string;
+}
+
+function clientFiles({ folder, bootstrapServers, registryUrl, password }: ClientOptions): Record<string, string> {
+  const ca = `${folder}/ca.pem`;
+  const login = jaasText('plain.PlainLoginModule', Object.entries({ username: USER, password }));
+  const librdkafka = {
+    'bootstrap.servers': bootstrapServers,
+    'security.protocol': 'SASL_SSL',
+    'sasl.mechanism': 'PLAIN',
+    'sasl.username': USER,
+    'sasl.password': password,
+    'ssl.ca.location': ca,
+  };
+  const account = `${USER}:${password}`;
+  const python = (name: string, config: object): string => `${name} = ${JSON.stringify(config, undefined, 4)}\n`;
+  return {
+    'client.properties': propertiesText([
+      ['bootstrap.servers', bootstrapServers],
+      ['security.protocol', 'SASL_SSL'],
+      ['sasl.mechanism', 'PLAIN'],
+      ['sasl.jaas.config', login],
+      ['ssl.truststore.type', 'PEM'],
+      ['ssl.truststore.location', ca],
+      ...(registryUrl === undefined
+        ? []
+        : [
+            ['schema.registry.url', registryUrl],
+            ['basic.auth.credentials.source', 'USER_INFO'],
+            ['basic.auth.user.info', account],
+            ['schema.registry.ssl.truststore.type', 'PEM'],
+            ['schema.registry.ssl.truststore.location', ca],
+          ]),
+    ]),
+    'librdkafka.conf': Object.entries(librdkafka)
+      .map(([name, value]) => `${name}=${value}\n`)
+      .join(''),
+    'client.py':
+      python('config', librdkafka) +
+      (registryUrl === undefined
+        ? ''
+        : python('schema_registry', { url: registryUrl, 'ssl.ca.location': ca, 'basic.auth.user.info': account })),
+    'kafkajs.cjs': `const { readFileSync } = require('node:fs');
+
+module.exports = {
+  brokers: ${JSON.stringify(bootstrapServers.split(','))},
+  ssl: { ca: [readFileSync(${JSON.stringify(ca)}, 'utf8')] },
+  sasl: { mechanism: 'plain', username: '${USER}', password: ${JSON.stringify(password)} },
+};
+`,
+  };
+}
+
+/** Options of the two libraries for JavaScript. */
+const registryModule = ({
+  folder,
+  registryUrl,
+  password,
+}: ClientOptions): string => `const { readFileSync } = require('node:fs');
+const { Agent } = require('node:https');
+
+const url = ${JSON.stringify(registryUrl)};
+const agent = new Agent({ ca: readFileSync(${JSON.stringify(`${folder}/ca.pem`)}, 'utf8') });
+
+module.exports = {
+  // new SchemaRegistry(options) of @kafkajs/confluent-schema-registry
+  kafkajs: { host: url, auth: { username: '${USER}', password: ${JSON.stringify(password)} }, agent },
+  // new SchemaRegistryClient(options) of @confluentinc/schemaregistry
+  confluent: {
+    baseURLs: [url],
+    basicAuthCredentials: { credentialsSource: 'USER_INFO', userInfo: ${JSON.stringify(`${USER}:${password}`)} },
+    createAxiosDefaults: { httpsAgent: agent },
+  },
+};
+`;

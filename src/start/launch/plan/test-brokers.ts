@@ -1,0 +1,68 @@
+/** How `ottla run` reaches the brokers that its command starts: a variable has the options, and a folder gets their reports. */
+import { diskFileSystem, holdProcess, sleep, systemClock } from '../../../base/index.ts';
+import { imitationConfigs } from '../../../server/index.ts';
+import type { LaunchOptions } from '../../settings/index.ts';
+
+/** Has a `SurroundingRun` as JSON. The packages for other languages do not pass on variables that begin with `OTTLA_`. */
+export const RUN_VARIABLE = 'RUN_BY_OTTLA';
+
+/** A broker in another process stops only after the process of its test. */
+const END_MS = 5_000;
+const RECHECK_MS = 20;
+
+export interface SurroundingRun extends Pick<LaunchOptions, 'as' | 'strict'> {
+  readonly folder: string;
+  readonly turbulence?: number | undefined;
+}
+
+/** What a test broker has seen between two calls of `clear` or `reset`. There is none for a time without clients. */
+export interface TestBrokerReport<Finding = unknown> {
+  readonly pid: number;
+  /** `unchecked`: requests have come since the last check. `ended`: the report is final. */
+  readonly state: 'unchecked' | 'checked' | 'ended';
+  readonly test: string | undefined;
+  readonly findings: readonly Finding[];
+  readonly doubts: readonly Finding[];
+  /** The number of requests that the turbulence of the run has changed. */
+  readonly disturbed: number;
+}
+
+export function surroundingRun(): SurroundingRun | undefined {
+  const text = process.env[RUN_VARIABLE];
+  return text ? (JSON.parse(text) as SurroundingRun) : undefined;
+}
+
+/** Gives a test broker the options of the surrounding run that its test has not set. */
+export function withOptionsOfRun(options: LaunchOptions): LaunchOptions {
+  const run = options.isTest === true ? surroundingRun() : undefined;
+  if (run === undefined) return options;
+  const { as, strict, turbulence, config } = options;
+  return {
+    ...options,
+    ...(as === undefined && config?.has(imitationConfigs.release) !== true && { as: run.as }),
+    ...(strict === undefined && config?.has(imitationConfigs.strict) !== true && { strict: run.strict }),
+    ...(turbulence === undefined && run.turbulence !== undefined && { turbulence: run.turbulence }),
+  };
+}
+
+/** Waits for the brokers that are still stopping. */
+export async function readTestBrokerReports(folder: string): Promise<TestBrokerReport[]> {
+  const untilMs = systemClock.elapsed() + END_MS;
+  const read = (): TestBrokerReport[] =>
+    diskFileSystem
+      .list(folder)
+      .filter((name) => name.endsWith('.json'))
+      .sort()
+      .map((name) => JSON.parse(diskFileSystem.readFile(`${folder}/${name}`).toString()) as TestBrokerReport);
+  while (systemClock.elapsed() < untilMs && read().some(({ state, pid }) => state !== 'ended' && isRunning(pid)))
+    await holdProcess(sleep(systemClock, RECHECK_MS));
+  return read();
+}
+
+function isRunning(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,80 @@
+/** What a start depends on, so that a later call can say what differs. */
+import { join, resolve } from 'node:path';
+import { diskFileSystem, isFileError, realPath } from '../../../base/index.ts';
+import { DIGEST, type Inputs } from '../../project/index.ts';
+import { isSecretConfig } from '../../../config/index.ts';
+import type { Contents } from '../../../operations/target/index.ts';
+import type { Composition } from '../../compose/index.ts';
+import type { LaunchOptions } from '../../settings/index.ts';
+
+/** Larger files and folders are compared by their size and time. */
+const MAX_READ_BYTES = 1024 * 1024;
+const MAX_FILES_OF_FOLDER = 100;
+const OF_BROKERS = /^(KAFKA_|SCHEMA_REGISTRY_|OTTLA_|CLUSTER_ID$)/;
+/** These have no effect on a broker, or count as flags. */
+const OF_CLIENTS =
+  /^(KAFKA_(BOOTSTRAP_SERVERS|BROKERS)|SCHEMA_REGISTRY_URL|OTTLA_(PROFILE|COMMAND_CONFIG|DETACHED|PROXY_URL|(CLIENT|CONTROL)_.+))$/;
+const WITH_PATHS = /^--(compose|contents|properties|faults|data-dir|from|secure)$/;
+const WITH_SECRETS = /^--(control-token|console-connect|remote-storage)$/;
+
+const digestOf = (content: string | Buffer): string =>
+  DIGEST + process.getBuiltinModule('node:crypto').createHash('sha256').update(content).digest('hex');
+
+function digestOfPath(path: string, levels: number): string {
+  try {
+    const { isDirectory = false, size = 0, modifiedMs } = diskFileSystem.info(path) ?? {};
+    const names = isDirectory && levels > 0 ? diskFileSystem.list(path).slice(0, MAX_FILES_OF_FOLDER) : [];
+    if (isDirectory) return digestOf(names.map((name) => name + digestOfPath(join(path, name), levels - 1)).join());
+    // A pipe or device has no size, and may have no end.
+    return digestOf(size === 0 ? '' : size > MAX_READ_BYTES ? `${size} ${modifiedMs}` : diskFileSystem.readFile(path));
+  } catch (error) {
+    if (!isFileError(error)) throw error;
+    return DIGEST + error.code;
+  }
+}
+
+/** The files of schemas and records. */
+export const filesOfContents = (all: readonly Contents[]): string[] =>
+  all
+    .flatMap(({ schemas = {}, records = {} }) => [...Object.values(schemas).flat(), ...Object.values(records)])
+    .flatMap((part) => ('file' in part ? part.file : []));
+
+export function flagInputs({ givenFlags = new Map() }: LaunchOptions): Inputs {
+  const entries = [...givenFlags].flatMap(([flag, value]): (readonly [string, string])[] => {
+    if (flag === '--config')
+      return [...(value as ReadonlyMap<string, string>)].map(([name, text]) => [
+        `${flag} ${name}`,
+        isSecretConfig(name) ? digestOf(text) : text,
+      ]);
+    if (typeof value === 'boolean') return [[flag, '']];
+    const words = [value].flat().map((each) => (typeof each === 'string' ? each : JSON.stringify(each)));
+    const text = (WITH_PATHS.test(flag) ? words.map((path) => realPath(resolve(path))) : words).join(' ');
+    return [[flag, WITH_SECRETS.test(flag) ? digestOf(text) : text]];
+  });
+  return Object.fromEntries(entries);
+}
+
+const FOR_DATA = /^--(compose|properties|data-dir|memory|from|config (metadata\.)?log\.dirs?)$/;
+
+export const dataFlagsOf = (options: LaunchOptions): Inputs =>
+  Object.fromEntries(Object.entries(flagInputs(options)).filter(([flag]) => FOR_DATA.test(flag)));
+
+/** @param ofContents from `filesOfContents` */
+export function inputsOf(options: LaunchOptions, ofContents: readonly string[], composition?: Composition): Inputs {
+  const { properties = [], contents = [], faults = [] } = options;
+  const { definitions = [], mounted = [] } = composition?.sources ?? {};
+  const paths = [properties, contents, faults, ofContents, mounted].flat().map((path) => realPath(resolve(path)));
+  // The brokers of a compose file get variables only through it.
+  const variables = Object.entries(composition === undefined ? process.env : {}).filter(
+    ([name]) => OF_BROKERS.test(name) && !OF_CLIENTS.test(name),
+  );
+  const withMaps = (_: string, value: unknown): unknown => (value instanceof Map ? [...value] : value);
+  return {
+    ...flagInputs(options),
+    ...Object.fromEntries([
+      ...variables.map(([name, value = '']) => [`the variable ${name}`, digestOf(value)] as const),
+      ...paths.map((path) => [path, digestOfPath(path, 1)] as const),
+      ...definitions.map((each) => [`the service ${each.name}`, digestOf(JSON.stringify(each, withMaps))] as const),
+    ]),
+  };
+}

@@ -1,0 +1,66 @@
+/** `ottla run --compose` beside `ottla start --compose`: the tests have the addresses of the file, so they get that cluster. */
+import { holdProcess } from '../../../base/index.ts';
+import {
+  differences,
+  healthOf,
+  problemsIn,
+  ProjectError,
+  runningProjects,
+  settled,
+  type ProjectService,
+} from '../../project/index.ts';
+import { UnusableConfigError } from '../../../broker/index.ts';
+import type { LaunchOptions } from '../../settings/index.ts';
+import { printError } from '../../process/index.ts';
+import type { TestKit } from '../runners/running.ts';
+import { flagInputs } from './inputs.ts';
+import { askedInputs } from './project-start.ts';
+
+/** These do not concern the brokers. */
+const OF_COMMAND = /^--(no-client-variables|repeat|finding-kinds-file)$/;
+
+const say = (...lines: string[]): void => printError(new Error(lines.join('\n')));
+
+/** Undefined if no start has these files as they are now. Rejects with UnusableConfigError for a flag that its cluster does not have. */
+export async function runningCompose(options: LaunchOptions, testKit: TestKit): Promise<ProjectService | undefined> {
+  if (options.compose === undefined) return undefined;
+  const flags = flagInputs(options);
+  const [found] = await runningProjects(
+    process.env,
+    ({ dataFlags }) => dataFlags?.['--compose'] === flags['--compose'],
+  );
+  if (found?.record.isReady === false) say(`Waiting for the start in ${found.record.folder}.`);
+  const record = found && (await settled(found.project));
+  if (record?.service === undefined) return undefined;
+  const { service, folder } = record;
+  const cluster = `the cluster that \`ottla start\` runs in ${folder}`;
+  const refused = Object.keys(flags).filter((name) => !OF_COMMAND.test(name) && flags[name] !== service.inputs[name]);
+  const asked = await askedInputs(options, testKit);
+  const names = Object.keys(asked).filter((name) => !(name in flags));
+  // The names that only one side has follow from flags, unless the flags agree.
+  const changed = differences(
+    service.inputs,
+    asked,
+    names.filter((name) => refused.length === 0 || name in service.inputs),
+  );
+  if (changed.length > 0) {
+    // With other variables, the file may publish other ports.
+    say(`This run starts its own brokers, because ${cluster} differs:`, ...changed);
+    return undefined;
+  }
+  if (refused.length > 0)
+    throw new UnusableConfigError(
+      refused.map((name) => ({
+        name,
+        message: `${name} cannot apply to ${cluster} with this compose file: leave it out, or run \`ottla stop\` there first`,
+      })),
+    );
+  const problems = problemsIn(await holdProcess(healthOf(service, record.dataFolders)));
+  if (problems.length > 0)
+    throw new ProjectError(`${cluster} does not work: ${problems.join(', ')}. Run \`ottla stop\` there first`);
+  say(
+    `Using ${cluster}, on ${service.bootstrapServers}. It keeps running afterwards.`,
+    'Its data is not fresh, and this run reports no findings. For a new cluster, run `ottla stop` there first.',
+  );
+  return service;
+}

@@ -1,0 +1,56 @@
+/** The options of a start, and how they become the configs and folders of one node. */
+export { defaultListeners } from './default-listeners.ts';
+export { hasOwnCluster, quorumToJoin, refuseDynamicQuorum } from './dynamic-quorum.ts';
+export {
+  brokersIn,
+  clusterFolders,
+  CONTROLLER_ID,
+  dataFoldersIn,
+  findClusterFolders,
+  isAccessible,
+  isSingleNode,
+  MEMORY_FOLDER,
+  newClusterFolders,
+  nodeFoldersIn,
+  refuseFile,
+  refuseParentOfVoters,
+  refuseSeparateMetadata,
+  refuseUnusableFolders,
+  serviceFolder,
+  serviceFoldersIn,
+  voterFolder,
+  type ClusterFolders,
+} from './folders.ts';
+export type { ContentsTarget, InitialContents, ScramUser, ScriptResult } from './initial-contents.ts';
+export { CONFIGS_OF_ONE_NODE } from './one-node-configs.ts';
+export { propertiesText } from './properties-text.ts';
+export { refuseRemoteStorage } from './remote-storage.ts';
+export {
+  contentsSources,
+  DEFAULT_DATA_DIR,
+  DEFAULT_METRICS_PORT,
+  DEFAULT_PORT,
+  DEFAULT_REGISTRY_PORT,
+  LOCAL_CONTROL,
+  MAX_TURBULENCE_SEED,
+  proxyEndpointOf,
+  wordsOf,
+  type ConsoleFlags,
+  type ControlEndpoint,
+  type FindingFlags,
+  type LaunchOptions,
+  type ListedNodes,
+  type ProxyEndpoint,
+  type StartOptions,
+  type TopicFlag,
+} from './start-options.ts';
+export {
+  chooseRegistryListener,
+  gatherConfigs,
+  metricsListener,
+  readConfigFile,
+  readStartSettings,
+  refuseContradictions,
+  ZOOKEEPER,
+  type StartSettings,
+} from './start-settings.ts';

@@ -1,0 +1,165 @@
+/** The input of the planner, named as the flags of `ottla start`, and their defaults. */
+import type { Properties } from '../../config/index.ts';
+import type { HttpAddress } from '../../adapters/http/index.ts';
+import type { LogOptions } from '../process/index.ts';
+
+export const DEFAULT_PORT = 9092;
+export const DEFAULT_DATA_DIR = './data';
+/** The usual port of Prometheus's JMX exporter. */
+export const DEFAULT_METRICS_PORT = 9404;
+/** The port of Confluent's Schema Registry. */
+export const DEFAULT_REGISTRY_PORT = 8081;
+/** Fits the integers of the packages for other languages. */
+export const MAX_TURBULENCE_SEED = 2 ** 31 - 1;
+
+/** The address of the control API, with the token that its requests need. */
+export interface ControlEndpoint extends HttpAddress {
+  readonly token?: string | undefined;
+}
+
+export const LOCAL_CONTROL: ControlEndpoint = { host: '127.0.0.1', port: 0 };
+
+/** The nodes of a test cluster whose brokers each have their own id, folder and configs. */
+export interface ListedNodes {
+  readonly brokers: readonly { readonly nodeId: number; readonly folder: string; readonly config: Properties }[];
+  /** Its folder. */
+  readonly controller: string;
+}
+
+/** A topic of `--topics`, as in a contents file. */
+export interface TopicFlag {
+  readonly name: string;
+  readonly partitions?: number;
+}
+
+/** The path of a contents file, or the topics of the flags. */
+export type ContentsSource = string | { readonly topics: readonly TopicFlag[] };
+
+export interface ConsoleFlags {
+  /** False with `--no-console`. */
+  readonly console?: boolean;
+  readonly consolePort?: number | undefined;
+  readonly consoleHost?: string | undefined;
+  readonly consoleOrigin?: readonly string[] | undefined;
+  readonly consoleReadOnly?: boolean | undefined;
+  /** The URL of a worker of Kafka Connect. */
+  readonly consoleConnect?: string | undefined;
+}
+
+export interface ProxyEndpoint extends HttpAddress {
+  readonly allowedOrigins?: readonly string[] | undefined;
+  readonly advertisedUrl?: string | undefined;
+}
+
+/** Only `ottla run` has these. */
+export interface FindingFlags {
+  readonly failOnFindings?: true;
+  /** Prints each finding instead of one for each kind. */
+  readonly allFindings?: true;
+  readonly allowFindings?: readonly string[];
+  /** Gets the kinds that were found, for `--repeat`. */
+  readonly findingKindsFile?: string;
+  readonly findingsJunit?: string;
+  /** A file with the findings that do not fail the run. */
+  readonly findingsBaseline?: string;
+  readonly updateBaseline?: true;
+  /** The folder for the log, the last requests, the findings and the groups. */
+  readonly evidence?: string;
+}
+
+export interface StartOptions extends ConsoleFlags, FindingFlags {
+  readonly host?: string;
+  readonly port?: number;
+  /** The port of each broker of a test cluster, for ports that are not consecutive; 0 is a free one. */
+  readonly brokerPort?: readonly number[] | undefined;
+  /** Whether the brokers of a cluster in memory are numbered from 0, as those of Spring are. */
+  readonly idsFromZero?: true;
+  readonly dataDir?: string | undefined;
+  readonly memory?: true | undefined;
+  /** A data folder, of which the nodes get a copy in memory. */
+  readonly from?: string | undefined;
+  readonly remoteStorage?: string | undefined;
+  readonly properties?: string;
+  /** Compose files, of which later ones override earlier ones. */
+  readonly compose?: readonly string[];
+  /** Whether Compose starts the services of these files that do not need Kafka. */
+  readonly withServices?: boolean;
+  /** Whether Compose builds their images first. */
+  readonly build?: boolean;
+  /** Whether the containers that the start adds are removed at its end, instead of stopped. */
+  readonly removesServices?: boolean;
+  /** False with `--no-client-variables` of `ottla run`. */
+  readonly clientVariables?: boolean;
+  /** Instead of `brokers`. */
+  readonly nodes?: ListedNodes;
+  readonly metricsPort?: number;
+  /** False with `--no-metrics`. */
+  readonly metrics: boolean;
+  readonly schemaRegistryPort?: number;
+  /** False with `--no-schema-registry`. */
+  readonly schemaRegistry: boolean;
+  /** Without it, the HTTP proxy is off. */
+  readonly proxyPort?: number;
+  readonly proxyHost?: string;
+  readonly proxyOrigin?: readonly string[];
+  readonly proxyAdvertisedUrl?: string;
+  /** A folder, or true for the default one. */
+  readonly secure?: string | true;
+  /** Whether users other than that of `secure` need ACLs. */
+  readonly acls?: boolean;
+  readonly config?: Properties;
+  /** A properties file with the precedence of `config`. */
+  readonly secrets?: string;
+  /** The release of Apache Kafka whose APIs and versions are offered to clients. */
+  readonly as?: string | undefined;
+  /** The release of a project's own broker, for which neither a test nor its run has chosen one. */
+  readonly defaultAs?: string | undefined;
+  readonly strict?: true | undefined;
+  readonly stopWithStdin?: true;
+  /** Whether the caller waits for the ready signal of this process, and then ends. */
+  readonly detach?: true;
+  /** The values of the flags that the user has set, by their long names. */
+  readonly givenFlags?: ReadonlyMap<string, unknown>;
+  /** YAML or JSON files with topics, records, users and groups. */
+  readonly contents?: readonly string[];
+  readonly topics?: readonly TopicFlag[];
+  /** Whether schemas in the contents turn the registry on, because it is only off by default. */
+  readonly isRegistryForSchemas?: boolean;
+  /** The package that has started the broker. Advice is in its language. */
+  readonly startedBy?: 'python' | 'java' | 'go';
+  /** Whether the nodes run in the test kit: in one process, and with the defaults for tests. */
+  readonly isTest?: boolean;
+  /** Whether the nodes of a compose file keep a developer's records, although they run in the test kit. */
+  readonly isKept?: boolean;
+  /** Gives the words for a flag in a front end that has no flags. */
+  readonly spelling?: (flag: string) => string;
+  /** Address of the control API for tests. */
+  readonly control?: ControlEndpoint;
+  /** The seed. Only for a test, like `faults`. */
+  readonly turbulence?: number;
+  /** A JSON file with fault rules. */
+  readonly faults?: string;
+  readonly brokers?: number | undefined;
+  /** Only for a test with `brokers`; more than one also needs `memory`. */
+  readonly controllers?: number | undefined;
+  /** Set by the entry point of the container image, to a mounted `server.properties` if there is one. */
+  readonly image?: string | true;
+  readonly writeProperties?: string;
+  readonly check?: boolean;
+}
+
+export type LaunchOptions = StartOptions & LogOptions;
+
+/** Names a flag in a message, in the words of the front end. */
+export const wordsOf = ({ spelling = String }: Pick<StartOptions, 'spelling'>): ((flag: string) => string) => spelling;
+
+export const contentsSources = ({ contents = [], topics }: StartOptions): readonly ContentsSource[] =>
+  topics === undefined ? contents : [...contents, { topics }];
+
+/** Undefined if the proxy is off. */
+export function proxyEndpointOf(options: StartOptions): ProxyEndpoint | undefined {
+  const { proxyPort: port, proxyHost, proxyOrigin: allowedOrigins, proxyAdvertisedUrl: advertisedUrl, image } = options;
+  // No other container can reach localhost.
+  const host = proxyHost || (image === undefined ? 'localhost' : '');
+  return port === undefined ? undefined : { host, port, allowedOrigins, advertisedUrl };
+}
