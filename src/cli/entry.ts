@@ -55,8 +55,13 @@ if (command === 'clone') setV8Flag('--heap-growing-percent=50');
 
 if (startsBroker) {
   compileAddressTest();
-  systemClock.after(SETTLED_MS, settle);
-} else process.once('exit', keepCachesAtExit);
+  systemClock.after(SETTLED_MS, () => {
+    process.off('exit', keepCachesAtExit);
+    settle();
+  });
+}
+// The process of a short test run ends before it has settled.
+if (!startsBroker || process.argv.includes('--on-request')) process.once('exit', keepCachesAtExit);
 
 const { main } = (loader?.require ?? createRequire(join(folder, 'chunk.cjs')))('./command.cjs') as typeof Main;
 void main();

@@ -1,11 +1,12 @@
 /** `ottla start --on-request`, as the packages for Python, Java and Go use it. */
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { endAll, ottla, printed, type Run } from '../support/command.ts';
+import { COMMAND, endAll, ottla, printed, type Run } from '../support/command.ts';
 import { fc } from '../support/fast-check.ts';
 import { until } from '../support/until.ts';
 
@@ -185,6 +186,21 @@ test(
   async () => {
     const run = ottla(['start', '--on-request', '--strict']);
     expect([await run.ended, run.output()]).toEqual([2, expect.stringContaining('takes no other flags')]);
+  },
+  LIMIT_MS,
+);
+
+test(
+  'a process that ends at once leaves code caches for the next one',
+  () => {
+    const copy = join(folder, 'installed');
+    cpSync(join(COMMAND, '../..'), join(copy, 'dist'), {
+      recursive: true,
+      filter: (path) => !path.endsWith(`${process.arch}.cache`),
+    });
+    cpSync(join(COMMAND, '../../../package.json'), join(copy, 'package.json'));
+    execFileSync(process.execPath, [join(copy, 'dist/cli/main.js'), 'start', '--on-request'], { input: '' });
+    expect(readdirSync(join(copy, 'dist/chunks'))).toContainEqual(expect.stringMatching(/^command\.start-.*\.cache$/));
   },
   LIMIT_MS,
 );
