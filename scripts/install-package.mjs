@@ -12,9 +12,13 @@ function run(...args) {
 }
 
 const [language, ...rest] = process.argv.slice(2);
-const tool = { java: 'mvn --version', go: 'go version' }[language];
-if (spawnSync(tool, { shell: true }).status !== 0) {
-  console.error(`ottla: "${tool}" fails; the package for ${language} needs that program on the path`);
+// Each command compares its tools with the manifest of the package.
+const [check, needed] = {
+  java: ['mvn -q -B validate', 'Java 25 and Maven 3.10'],
+  go: ['go list -m', 'Go 1.27'],
+}[language];
+if (spawnSync(check, { shell: true, cwd: `${root}packages/${language}` }).status !== 0) {
+  console.error(`Ottla needs ${needed} or newer on the path, and "${check}" fails in packages/${language}`);
   process.exit(1);
 }
 if (!existsSync(`${root}node_modules/rolldown`))

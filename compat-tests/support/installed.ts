@@ -34,6 +34,7 @@ export const installed = {
   tarball: join(artifacts, `ottla-${version}.tgz`),
   /** The executable, under the name `ottla`. */
   executable: join(home, 'bin/ottla'),
+  wheel: join(artifacts, `ottla-${version}-py3-none-any.whl`),
   /** The commands of a virtual environment with the wheel. */
   pythonBin: join(home, 'python/bin'),
   jar: join(artifacts, `maven/ottla/ottla/${version}/ottla-${version}.jar`),
@@ -101,7 +102,7 @@ async function buildAndInstall(): Promise<void> {
     await nodeLicence(),
   ];
   await Promise.all([run(build, repository, { MAVEN_OPTS: withoutNode()['MAVEN_OPTS'] }), tools]);
-  await run([...pip, join(artifacts, `ottla-${version}-py3-none-any.whl`)], home, withoutNode());
+  await run([...pip, installed.wheel], home, withoutNode());
   await run(['tar', '-xzf', join(artifacts, `ottla-go-${version}.tar.gz`)], home);
   symlinkSync(join(artifacts, `ottla-${version}-${platform}`), installed.executable);
 }

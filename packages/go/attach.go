@@ -16,7 +16,7 @@ import (
 // OTTLA_CONTROL_URL. It reports to the test as [Start] does, and leaves the broker running.
 func Attach(t testing.TB) *Broker {
 	t.Helper()
-	broker, err := attach(contextOf(t), "", "", func(warning string) { t.Log("ottla: warning: " + warning) })
+	broker, err := attach(t.Context(), "", "", func(warning string) { t.Log("ottla: warning: " + warning) })
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -65,7 +65,7 @@ func (b *Broker) Findings(ctx context.Context, allow ...string) ([]Finding, erro
 // AssertNoFindings fails the test if there are findings other than the allowed kinds. It also works in a Cleanup.
 func (b *Broker) AssertNoFindings(t testing.TB, allow ...string) {
 	t.Helper()
-	result, err := b.findings(contextOf(t), allow)
+	result, err := b.findings(t.Context(), allow)
 	if err != nil {
 		t.Error(err)
 	} else if len(result.Findings) > 0 {

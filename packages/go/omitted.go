@@ -49,18 +49,19 @@ func (p predicates) addOmitted(v reflect.Value, tree any) {
 // addOmittedFields includes the fields of embedded structs. outer has the types that embed v.
 func (p predicates) addOmittedFields(v reflect.Value, fields map[string]any, isPlain bool, outer []reflect.Type) {
 	var embedded []reflect.Value
-	for i := range v.NumField() {
-		field, value := v.Type().Field(i), v.Field(i)
+	for field, value := range v.Fields() {
 		tagged, options, _ := strings.Cut(field.Tag.Get("json"), ",")
 		name, inner := cmp.Or(tagged, field.Name), reflect.Indirect(value)
 		if !inner.IsValid() {
 			inner = reflect.Zero(field.Type.Elem())
 		}
-		isEmbedded := field.Anonymous && inner.Kind() == reflect.Struct
+		isEmbedded := (field.Anonymous || hasEmbedOption(field)) && inner.Kind() == reflect.Struct
 		switch written, isWritten := fields[name]; {
 		case field.Tag.Get("json") == "-" || !field.IsExported() && !isEmbedded:
 		case isEmbedded && tagged == "":
 			embedded = append(embedded, inner)
+		case hasEmbedOption(field):
+			p.addOmitted(value, fields)
 		case isWritten && value.Kind() == reflect.Map && value.Len() == 0 && written != nil && !hasMarshaler(value):
 			// {} would match every map.
 			fields[name] = p.put("empty", "empty", nil)

@@ -11,19 +11,14 @@ import (
 type overlaps struct {
 	mutex sync.Mutex
 	// isAffected has an entry for each test until its cleanup.
-	isAffected map[*testWithContext]bool
+	isAffected map[*testing.TB]bool
 }
 
-func (o *overlaps) watch(test testing.TB) {
-	// Only its context tells whether a test has returned.
-	t, hasContext := test.(testWithContext)
-	if !hasContext {
-		return
-	}
+func (o *overlaps) watch(t testing.TB) {
 	o.mutex.Lock()
 	defer o.mutex.Unlock()
 	if o.isAffected == nil {
-		o.isAffected = map[*testWithContext]bool{}
+		o.isAffected = map[*testing.TB]bool{}
 	}
 	o.isAffected[&t] = false
 	t.Cleanup(func() {
@@ -41,7 +36,7 @@ func (o *overlaps) watch(test testing.TB) {
 func (o *overlaps) noteClear(ctx context.Context) {
 	o.mutex.Lock()
 	defer o.mutex.Unlock()
-	paths := map[*testWithContext]string{}
+	paths := map[*testing.TB]string{}
 	for test := range o.isAffected {
 		// A test that has returned may have released its lock, so it counts only if its cleanup is the caller.
 		if t := *test; t.Context().Err() == nil || t.Context().Done() == ctx.Done() {

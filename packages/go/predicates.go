@@ -3,6 +3,7 @@ package ottla
 import (
 	"bytes"
 	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"fmt"
 	"math/rand/v2"
 	"reflect"
@@ -89,7 +90,8 @@ func isOtherStruct(text []byte, t reflect.Type) bool {
 		t = t.Elem()
 	}
 	var fields map[string]json.RawMessage
-	hasUnmarshaler := reflect.PointerTo(t).Implements(reflect.TypeFor[json.Unmarshaler]())
+	has := reflect.PointerTo(t).Implements
+	hasUnmarshaler := has(reflect.TypeFor[jsonv2.UnmarshalerFrom]()) || has(reflect.TypeFor[json.Unmarshaler]())
 	if t.Kind() != reflect.Struct || hasUnmarshaler || json.Unmarshal(text, &fields) != nil {
 		return false
 	}

@@ -122,7 +122,7 @@ func (s settings) allFlags() []string {
 // requests of clients.
 func Start(t testing.TB, options ...Option) *Broker {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(contextOf(t), startLimit)
+	ctx, cancel := context.WithTimeout(t.Context(), startLimit)
 	defer cancel()
 	broker, err := run(ctx, options, func(warning string) { t.Log("ottla: warning: " + warning) })
 	if err != nil {
@@ -147,21 +147,21 @@ func (b *Broker) ReportTo(t testing.TB) {
 	b.overlaps.watch(t)
 	if os.Getenv("RUN_BY_OTTLA") != "" {
 		// "ottla run" names the test in its findings. A failure shows at the next call.
-		_ = b.send(context.WithValue(contextOf(t), testKey{}, t.Name()), http.MethodGet, "", nil, nil)
+		_ = b.send(context.WithValue(t.Context(), testKey{}, t.Name()), http.MethodGet, "", nil, nil)
 	}
 	b.process.reporters.Add(1)
 	t.Cleanup(func() {
 		defer b.process.reporters.Add(-1)
 		_ = b.checkAtEnd()
 		// The test may have closed the broker.
-		_, _ = b.Warnings(contextOf(t))
+		_, _ = b.Warnings(t.Context())
 		if mistake := b.process.mistake.Swap(nil); mistake != nil {
 			t.Error(mistake)
 		}
 		if !t.Failed() {
 			return
 		}
-		if text, _ := b.Transcript(contextOf(t), 0); text != "" {
+		if text, _ := b.Transcript(t.Context(), 0); text != "" {
 			t.Logf("The last requests to %s:\n%s", b.BootstrapServers, text)
 		}
 	})

@@ -2,12 +2,15 @@ package ottla
 
 import (
 	"bytes"
+	"cmp"
 	"encoding"
 	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode/utf8"
 )
@@ -156,12 +159,23 @@ func isCondition(t reflect.Type) bool {
 	return t == reflect.TypeFor[*regexp.Regexp]() || t.Kind() == reflect.Func
 }
 
+// marshalers are the interfaces with which a type writes its own JSON.
+var marshalers = []reflect.Type{
+	reflect.TypeFor[jsonv2.MarshalerTo](), reflect.TypeFor[json.Marshaler](),
+	reflect.TypeFor[encoding.TextAppender](), reflect.TypeFor[encoding.TextMarshaler](),
+}
+
 func hasMarshaler(v reflect.Value) bool {
 	t := v.Type()
 	if v.CanAddr() && t.Kind() != reflect.Pointer {
 		t = reflect.PointerTo(t)
 	}
-	return t.Implements(reflect.TypeFor[json.Marshaler]()) || t.Implements(reflect.TypeFor[encoding.TextMarshaler]())
+	return slices.ContainsFunc(marshalers, t.Implements)
+}
+
+// hasEmbedOption tells whether the tag makes the fields or entries of a field part of the outer object.
+func hasEmbedOption(field reflect.StructField) bool {
+	return field.IsExported() && field.Tag.Get("json") == ",embed"
 }
 
 // check returns an error if encoding/json would drop or change a part of the value.
@@ -202,27 +216,31 @@ func (e encoder) check(v reflect.Value, place string, depth int) error {
 func (e encoder) checkFields(v reflect.Value, place string, depth int, names map[string]bool) error {
 	// The unexported fields of a Protobuf message are caches.
 	_, isMessage := reflect.PointerTo(v.Type()).MethodByName("ProtoReflect")
-	for i := range v.NumField() {
-		field, value := v.Type().Field(i), v.Field(i)
+	take := func(name string, value reflect.Value) error {
+		if hasValue, isTaken := names[name]; isTaken && (hasValue || !value.IsZero()) {
+			return fmt.Errorf("two fields of %s have the name %s in JSON, so one would be lost", place, name)
+		}
+		names[name] = !value.IsZero()
+		return nil
+	}
+	for field, value := range v.Fields() {
 		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
 		var err error
 		switch inner := reflect.Indirect(value); {
 		case field.Tag.Get("json") == "-":
-		case field.Anonymous && name == "" && inner.Kind() == reflect.Struct && depth <= maxDepth:
+		case (field.Anonymous && name == "" || hasEmbedOption(field)) && inner.Kind() == reflect.Struct && depth <= maxDepth:
 			err = e.checkFields(inner, place, depth+1, names)
+		case hasEmbedOption(field) && inner.Kind() == reflect.Map:
+			err = e.check(inner, place, depth+1)
+			for key, each := range inner.Seq2() {
+				err = cmp.Or(err, take(key.String(), each))
+			}
 		case !field.IsExported() && (!field.Anonymous || inner.Kind() != reflect.Struct):
 			if !value.IsZero() && !isMessage && field.Type.PkgPath() != "sync" {
 				err = fmt.Errorf(`JSON would lose %s.%s, which is not exported; export it, or tag it json:"-"`, place, field.Name)
 			}
 		default:
-			if name == "" {
-				name = field.Name
-			}
-			if hasValue, isTaken := names[name]; isTaken && (hasValue || !value.IsZero()) {
-				return fmt.Errorf("two fields of %s have the name %s in JSON, so one would be lost", place, name)
-			}
-			names[name] = !value.IsZero()
-			err = e.check(value, place+"."+field.Name, depth+1)
+			err = cmp.Or(take(cmp.Or(name, field.Name), value), e.check(value, place+"."+field.Name, depth+1))
 		}
 		if err != nil {
 			return err

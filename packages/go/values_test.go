@@ -1,10 +1,10 @@
-//go:build go1.24
-
 package ottla_test
 
 import (
 	"cmp"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"math"
@@ -16,6 +16,7 @@ import (
 	"strings"
 	"testing"
 	"time"
+	"uuid"
 
 	"ottla"
 )
@@ -35,6 +36,53 @@ type drink string
 type optional struct {
 	Item  []any `json:"item,omitempty"`
 	Count int   `json:",omitempty"`
+}
+
+type cents struct{ amount int }
+
+func (c cents) MarshalJSONTo(encoder *jsontext.Encoder) error {
+	return jsonv2.MarshalEncode(encoder, map[string]int{"cents": c.amount})
+}
+
+func (c *cents) UnmarshalJSONFrom(decoder *jsontext.Decoder) error {
+	var fields map[string]int
+	err := jsonv2.UnmarshalDecode(decoder, &fields)
+	c.amount = fields["cents"]
+	return err
+}
+
+type table struct{ number int }
+
+func (t table) AppendText(text []byte) ([]byte, error) {
+	return fmt.Appendf(text, "table %d", t.number), nil
+}
+
+type flattened struct {
+	Inner optional       `json:",embed"`
+	Rest  map[string]any `json:",embed"`
+}
+
+func TestTheTypesOfJSONv2AreStoredAndMatched(t *testing.T) {
+	broker, ctx, id := ottla.Start(t), t.Context(), uuid.NewV7()
+	rest := map[string]any{"size": "s"}
+	for i, each := range []struct {
+		value, other any
+		stored       string
+	}{
+		{cents{350}, cents{351}, `{"cents":350}`},
+		{table{7}, table{8}, "table 7"},
+		{id, uuid.NewV7(), id.String()},
+		{jsontext.Value(`{"a": 1}`), jsontext.Value(`{"a": 2}`), `{"a": 1}`},
+		{flattened{optional{Count: 1}, rest}, flattened{optional{Count: 2}, rest}, `{"Count":1,"size":"s"}`},
+	} {
+		topic := fmt.Sprint("values-", i)
+		must(broker.Produce(ctx, topic, ottla.Record{Value: each.value}))
+		equal(t, must(broker.WaitForRecords(ctx, topic, ottla.Record{Value: each.value}))[0].Value, each.stored)
+		equal(t, len(must(broker.MatchingRecords(ctx, topic, ottla.Record{Value: each.other}))), 0)
+	}
+	must(broker.WaitForRecords(ctx, "values-0", ottla.Record{Value: func(c cents) bool { return c.amount == 350 }}))
+	_, err := broker.MatchingRecords(ctx, "values-4", ottla.Record{Value: flattened{Rest: rest}})
+	equal(t, strings.Contains(fmt.Sprint(err), "differs only in fields that are zero"), true)
 }
 
 // sample returns a value, one that differs in a single place, and the JSON of the first.
@@ -117,6 +165,7 @@ func TestAValueThatWouldLoseSomethingIsRefused(t *testing.T) {
 		order{cache: 1}, []any{&order{cache: 1}}, embedding{order: order{cache: 1}}, errors.New("tea"), *big.NewInt(7),
 		shadowing{order{Item: 1}, 2}, []string{"\xff"}, map[string]int{"\xff": 1}, math.NaN(), loop, func() {},
 		order{Item: regexp.MustCompile("tea")}, ottla.Encoded(nil, errors.New("broken")),
+		flattened{optional{Count: 1}, map[string]any{"Count": 2}},
 	} {
 		_, ofProduce := broker.Produce(ctx, "values", ottla.Record{Value: value})
 		_, ofMatch := broker.WaitForRecords(ctx, "values", ottla.Record{Value: value}, ottla.Count(0))

@@ -12,6 +12,7 @@
     </license>
   </licenses>
   <properties>
+    <!-- The jars run inside unchanged suites, whose frameworks can need JDK 17. -->
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
@@ -95,6 +96,27 @@
   <build>
     <plugins>
       <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.7.0</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>25</version>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>3.10</version>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
         <configuration>
@@ -103,6 +125,8 @@
             <arg>-Xlint:all,-classfile</arg>
             <arg>-Xdoclint:all,-missing</arg>
             <arg>-Werror</arg>
+            <!-- By default, the JVM generates classes for each new form of concatenation, which delays the first broker. -->
+            <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
           <showWarnings>true</showWarnings>
         </configuration>
@@ -164,6 +188,13 @@
           <configLocation>checkstyle.xml</configLocation>
           <sourceDirectories>src</sourceDirectories>
         </configuration>
+        <dependencies>
+          <dependency>
+            <groupId>com.puppycrawl.tools</groupId>
+            <artifactId>checkstyle</artifactId>
+            <version>14.4.0</version>
+          </dependency>
+        </dependencies>
       </plugin>
     </plugins>
   </build>

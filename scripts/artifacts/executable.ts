@@ -10,17 +10,12 @@ import { pack } from './archive.ts';
 import { root, run, version } from './checkout.ts';
 import { runtimeFiles } from './runtime.ts';
 
-/** The executable contains Node, so it must carry Node's licence. */
-function nodeLicence(given: string | undefined): Buffer {
-  if (given !== undefined) return readFileSync(given);
-  const folder = dirname(process.execPath);
+/** Some installations of Node leave it out. */
+export function installedNodeLicence(): string | undefined {
   // On Windows, in the archives for other systems, and in packages for Linux.
-  const path = ['LICENSE', '../LICENSE', '../share/doc/nodejs/copyright']
-    .map((each) => join(folder, each))
+  return ['LICENSE', '../LICENSE', '../share/doc/nodejs/copyright']
+    .map((each) => join(dirname(process.execPath), each))
     .find(existsSync);
-  if (path === undefined)
-    throw new Error(`${process.execPath} has no LICENSE beside it: name that file with --node-licence`);
-  return readFileSync(path);
 }
 
 /** Runs a test broker until it has written V8's code caches, so that the first start of the executable has them. */
@@ -44,13 +39,17 @@ async function makeCodeCaches(): Promise<void> {
   if (!areWritten()) throw new Error(`the broker has written no code cache to ${folder}`);
 }
 
-/** @param work an empty folder */
-export async function buildExecutable(path: string, work: string, licence?: string): Promise<void> {
+/**
+ * @param work an empty folder
+ * @param licence the file with Node's licence. Only an executable that stays with the user of this Node can do without it
+ */
+export async function buildExecutable(path: string, work: string, licence: string | undefined): Promise<void> {
   await makeCodeCaches();
   const files = new Map<string, Buffer>(
     runtimeFiles('this machine').map((file) => [file, readFileSync(join(root, file))]),
   );
-  const archive = pack(files.set('LICENSE-NODE', nodeLicence(licence)));
+  if (licence !== undefined) files.set('LICENSE-NODE', readFileSync(licence));
+  const archive = pack(files);
   const name = `${version}-${createHash('sha256').update(archive).digest('hex').slice(0, 16)}`;
   writeFileSync(join(work, 'runtime'), archive);
   await build({

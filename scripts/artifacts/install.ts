@@ -14,17 +14,20 @@ import {
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { executableSuffix, platform, root, run, version } from './checkout.ts';
-import { buildExecutable } from './executable.ts';
+import { buildExecutable, installedNodeLicence } from './executable.ts';
 import { buildJar, buildPlatformJar } from './jars.ts';
 
 const GO_COPY = 'third_party/ottla';
+const GO_VERSION = '1.27';
+/** Without this file, an older Go would only say that build constraints exclude all files. */
+const FOR_OLDER_GO = `//go:build !go${GO_VERSION}\n\npackage ottla\n\nconst _ int = "Ottla needs Go ${GO_VERSION} or newer"\n`;
 
 /** Returns the sentence for the user. Not every build of Node makes an executable, and tests with Node need none. */
 async function addPlatformJar(repository: string, work: string): Promise<string> {
   try {
     await run(process.execPath, ['scripts/tools/install.mjs']);
     const executable = join(work, `ottla${executableSuffix}`);
-    await buildExecutable(executable, work);
+    await buildExecutable(executable, work, installedNodeLicence());
     await buildPlatformJar(repository, executable, mkdtempSync(join(work, 'jar-')));
     return `For tests without Node on the path, add ottla:ottla-${platform} too.`;
   } catch (error) {
@@ -76,7 +79,8 @@ async function addToGoModule(module: string): Promise<string> {
   mkdirSync(copy, { recursive: true });
   // The constraint sets the version of the language, which the user's go.mod may have lower.
   for (const name of readdirSync(source).filter((each) => /(?<!_test)\.go$/.test(each)))
-    writeFileSync(join(copy, name), `//go:build go1.23\n\n${readFileSync(join(source, name), 'utf8')}`);
+    writeFileSync(join(copy, name), `//go:build go${GO_VERSION}\n\n${readFileSync(join(source, name), 'utf8')}`);
+  writeFileSync(join(copy, 'older.go'), FOR_OLDER_GO);
   cpSync(join(root, 'LICENSE'), join(copy, 'LICENSE'));
   const how = wasModule ? 'Commit it with go.mod, and change your imports of ottla to' : 'Commit it, and write';
   return `The Go package is in ${copy}. ${how}: import "${Module.Path}/${GO_COPY}"`;
@@ -97,7 +101,7 @@ async function installForGo(work: string, module: string | undefined): Promise<s
   // A link keeps the command at the version of the module, and works with every build of Node. Windows cannot run one to a script.
   if (process.platform === 'win32') {
     await run(process.execPath, ['scripts/tools/install.mjs']);
-    await buildExecutable(command, work);
+    await buildExecutable(command, work, installedNodeLicence());
   } else symlinkSync(join(root, 'dist/cli/main.js'), command);
   return `Ottla ${version} is installed as ${command}. Keep this clone.\n${added}`;
 }

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { executableSuffix, platform, root, run, version } from './checkout.ts';
-import { buildExecutable } from './executable.ts';
+import { buildExecutable, installedNodeLicence } from './executable.ts';
 import { buildJar, buildPlatformJar } from './jars.ts';
 
 const { values, positionals } = parseArgs({
@@ -17,8 +17,13 @@ const emptyFolder = (): string => mkdtempSync(join(work, 'step-'));
 
 const executablePath = join(out, `ottla-${version}-${platform}${executableSuffix}`);
 let building: Promise<void> | undefined;
-const executable = (): Promise<void> =>
-  (building ??= buildExecutable(executablePath, emptyFolder(), values['node-licence']));
+
+async function executable(): Promise<void> {
+  const licence = values['node-licence'] ?? installedNodeLicence();
+  if (licence === undefined)
+    throw new Error(`${process.execPath} has no LICENSE beside it: name that file with --node-licence`);
+  await (building ??= buildExecutable(executablePath, emptyFolder(), licence));
+}
 
 /** Waits for all steps also if one fails, because they write to the folder that is deleted at the end. */
 async function all(steps: readonly Promise<void>[]): Promise<void> {

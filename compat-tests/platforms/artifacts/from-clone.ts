@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { platform, version } from '../../../scripts/artifacts/checkout.ts';
 import { repository } from '../../support/brokers.ts';
 import { downloadVariables } from '../../support/extra-certificates.ts';
-import { run, withoutNode } from '../../support/installed.ts';
+import { installed, run, withoutNode } from '../../support/installed.ts';
 import type { Checks } from './packages.ts';
 
 const url = `git+${pathToFileURL(repository).href}`;
@@ -21,16 +21,30 @@ async function installFromClone(folder: string, script: string, example: string)
   });
 }
 
+/** Installs the package without any flag, and runs the example for pytest. */
+const forPython =
+  (installer: 'pip' | 'uv', source: string) =>
+  async (folder: string): Promise<void> => {
+    const home = join(folder, 'python');
+    const env = { ...downloadVariables(), ...withoutNode(join(home, 'bin')), VIRTUAL_ENV: home };
+    await run(['python3', '-m', 'venv', home], folder);
+    if (installer === 'uv') await run(['pip', 'install', '-q', 'uv'], folder, env);
+    const shop = join(folder, 'shop');
+    cpSync(join(repository, 'docs/examples/pytest'), shop, { recursive: true });
+    const pip = installer === 'uv' ? ['uv', 'pip'] : ['pip'];
+    await run([...pip, 'install', '-q', source, '-r', 'requirements.txt'], shop, env);
+    await run(['ottla', 'run', '--', 'ottla', 'topics', 'create', 'orders'], shop, env);
+    await run(['pytest', '-q'], shop, env);
+  };
+
 export const cloneChecks: Checks = {
-  'pip installs from git, without Node': async (folder) => {
-    const env = { ...downloadVariables(), ...withoutNode(join(folder, 'python/bin')) };
-    await run(['python3', '-m', 'venv', 'python'], folder);
-    await run(['pip', 'install', '-q', `${url}#subdirectory=packages/python`], folder, env);
-    await run(['ottla', 'run', '--', 'ottla', 'topics', 'create', 'orders'], folder, env);
-  },
+  'pip installs from git, without Node': forPython('pip', `${url}#subdirectory=packages/python`),
+  'uv installs from git, without Node': forPython('uv', `${url}#subdirectory=packages/python`),
+  'uv installs the wheel, without Node': forPython('uv', installed.wheel),
   'install:java prints a dependency with which the example passes without Node': async (folder) => {
     const printed = await installFromClone(folder, 'install:java', 'junit5');
     match(printed, new RegExp(`<artifactId>ottla-switch</artifactId>\\s+<version>${version}<`));
+    match(printed, new RegExp(`add ottla:ottla-${platform} too`));
     await run(['mvn', '-q', '-B', 'test', `-Dottla.artifact=ottla-${platform}`], join(folder, 'shop'), withoutNode());
   },
   'install:go adds a package and leaves go.mod valid for others, and the example passes': async (folder) => {

@@ -1,6 +1,6 @@
 import json
 from concurrent.futures import ThreadPoolExecutor
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from urllib.request import ProxyHandler, Request, build_opener
 
@@ -23,7 +23,7 @@ def test_each_test_gets_an_empty_broker(ottla: Broker, value: str) -> None:
 
 
 def test_records_keep_their_bytes_digits_and_headers(ottla: Broker) -> None:
-    time = datetime.now(timezone.utc).replace(microsecond=0)
+    time = datetime.now(UTC).replace(microsecond=0)
     ottla.create_topics(Topic("orders", partitions=2, config={"retention.ms": -1}))
     headers = [("a", "ö"), ("a", b"\xfe"), ("b", None)]
     ottla.produce(

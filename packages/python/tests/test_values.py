@@ -66,6 +66,7 @@ def sample(rng: random.Random, depth: int = 0) -> tuple[object, object, str]:
             (Order(one), Order(other), f'{{"item":{inner}}}'),
             ({"b": 0, 1: one}, {"b": 0, 1: other}, f'{{"b":0,"1":{inner}}}'),
             ({"__proto__": one}, {"__proto__": other}, f'{{"__proto__":{inner}}}'),
+            (frozendict(a=one), frozendict(a=other), f'{{"a":{inner}}}'),
         ]
     )
 
@@ -96,6 +97,11 @@ def test_a_value_that_would_lose_something_is_refused(ottla: Broker, value: obje
         ottla.produce("orders", {"value": value})
     with pytest.raises((TypeError, ValueError)):
         ottla.wait_for_records("orders", {"value": value}, count=0)
+
+
+def test_a_template_is_no_list_of_records(ottla: Broker) -> None:
+    with pytest.raises(TypeError, match="Template"):
+        ottla.produce("orders", t"tea")
 
 
 class Bill(BaseModel):

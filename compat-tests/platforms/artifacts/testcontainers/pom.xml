@@ -4,7 +4,7 @@
   <artifactId>containers</artifactId>
   <version>1</version>
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The check sets testcontainers.version, and for version 1 an empty prefix. -->
     <prefix>testcontainers-</prefix>

@@ -1,13 +1,11 @@
 """A broker for asyncio tests. Each call runs in its own thread, so that the application in the event loop goes on."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from collections.abc import Callable, Coroutine, Generator
 from concurrent.futures import Future
 from contextlib import suppress
-from typing import Any, Concatenate, ParamSpec, TypeVar
+from typing import Any, Concatenate
 
 from ._broker import Broker, Fault, ModuleNames, Snapshot
 from ._calls import Call, Waiter, cancellation, check_awaited, open_calls
@@ -16,14 +14,11 @@ from ._start import start
 from ._values import Duration
 from ._warnings import collected, warn
 
-_P = ParamSpec("_P")
-_R = TypeVar("_R")
 
-
-async def _in_thread(work: Callable[[], _R], waiter: Waiter | None = None) -> _R:
+async def _in_thread[R](work: Callable[[], R], waiter: Waiter | None = None) -> R:
     """Not in the loop's executor: its few threads limit concurrent waits, and the loop's end waits for them."""
     __tracebackhide__ = True
-    future: Future[_R] = Future()
+    future: Future[R] = Future()
     future.set_running_or_notify_cancel()
     warnings: list[Warning] = []
     is_cancelled = threading.Event()
@@ -60,10 +55,10 @@ def _stop_if_broker(future: Future[Any]) -> None:
         started.sync.stop()
 
 
-def _awaitable(
-    method: Callable[Concatenate[Broker, _P], _R],
-) -> Callable[Concatenate[AsyncBroker, _P], Coroutine[Any, Any, _R]]:
-    def call(self: AsyncBroker, /, *args: _P.args, **kwargs: _P.kwargs) -> Coroutine[Any, Any, _R]:
+def _awaitable[**P, R](
+    method: Callable[Concatenate[Broker, P], R],
+) -> Callable[Concatenate[AsyncBroker, P], Coroutine[Any, Any, R]]:
+    def call(self: AsyncBroker, /, *args: P.args, **kwargs: P.kwargs) -> Coroutine[Any, Any, R]:
         return self._later(method.__name__, lambda: method(self.sync, *args, **kwargs))
 
     call.__name__, call.__doc__ = method.__name__, method.__doc__
@@ -84,10 +79,10 @@ class AsyncFault:
         return self._broker._later("remove", self._fault.remove)
 
 
-def _with_fault(
-    method: Callable[Concatenate[Broker, _P], Fault],
-) -> Callable[Concatenate[AsyncBroker, _P], Coroutine[Any, Any, AsyncFault]]:
-    def call(self: AsyncBroker, /, *args: _P.args, **kwargs: _P.kwargs) -> Coroutine[Any, Any, AsyncFault]:
+def _with_fault[**P](
+    method: Callable[Concatenate[Broker, P], Fault],
+) -> Callable[Concatenate[AsyncBroker, P], Coroutine[Any, Any, AsyncFault]]:
+    def call(self: AsyncBroker, /, *args: P.args, **kwargs: P.kwargs) -> Coroutine[Any, Any, AsyncFault]:
         return self._later(method.__name__, lambda: AsyncFault(self, method(self.sync, *args, **kwargs)))
 
     return call
@@ -133,10 +128,10 @@ class AsyncBroker(ModuleNames):
     def log(self) -> str:
         return self.sync.log
 
-    def _later(self, name: str, work: Callable[[], _R]) -> Coroutine[Any, Any, _R]:
+    def _later[R](self, name: str, work: Callable[[], R]) -> Coroutine[Any, Any, R]:
         call = Call(name, self._lineage)
 
-        async def run() -> _R:
+        async def run() -> R:
             __tracebackhide__ = True
             try:
                 return await _in_thread(work, call.begin())
@@ -234,8 +229,8 @@ class _Starting:
         await self._broker.__aexit__(kind, error, trace)
 
 
-def _starting(function: Callable[_P, Broker]) -> Callable[_P, _Starting]:
-    def start_async(*args: _P.args, **kwargs: _P.kwargs) -> _Starting:
+def _starting[**P](function: Callable[P, Broker]) -> Callable[P, _Starting]:
+    def start_async(*args: P.args, **kwargs: P.kwargs) -> _Starting:
         """Like `start`, for `async with` or `await`."""
         return _Starting(lambda: function(*args, **kwargs))
 

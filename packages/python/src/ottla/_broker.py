@@ -1,14 +1,12 @@
 """A broker or cluster, with one method for each operation of the control API."""
 
-from __future__ import annotations
-
 import sys
 import threading
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from datetime import datetime, timedelta, timezone
-from typing import TYPE_CHECKING, Any, Literal, NamedTuple, TypeAlias
+from datetime import UTC, datetime, timedelta
+from typing import TYPE_CHECKING, Any, Literal, NamedTuple
 
 from ._calls import raise_if_cancelled
 from ._control import BLOCKED, ConditionError, Control, OttlaError, is_in_event_loop, seconds_of, without_none
@@ -36,7 +34,7 @@ from ._values import (
 )
 from ._warnings import OttlaWarning, warn
 
-_Node: TypeAlias = int | Literal["controller", "store"]
+type _Node = int | Literal["controller", "store"]
 
 
 class ModuleNames:
@@ -124,8 +122,7 @@ class Broker(ModuleNames):
             with suppress(OttlaError):
                 if error is None:
                     self.report_warnings()
-                # Python 3.10 has no notes.
-                elif isinstance(error, AssertionError) and hasattr(error, "add_note") and (text := self.transcript()):
+                elif isinstance(error, AssertionError) and (text := self.transcript()):
                     error.add_note(f"The last requests to {self.bootstrap_servers}:\n{text}")
         finally:
             # The failure of the test is the better report.
@@ -204,7 +201,7 @@ class Broker(ModuleNames):
     def advance_clock(self, duration: Duration, *, expire: bool | Sequence[str] = False) -> BrokerTime:
         """Moves the broker's time forward. `expire` lets connected members of all groups, or of these, time out."""
         time = self._control.call("clock/advance", {"duration": duration, "expire": expire})
-        now = datetime.fromtimestamp(time["now"] / 1000, timezone.utc)
+        now = datetime.fromtimestamp(time["now"] / 1000, UTC)
         return BrokerTime(now, timedelta(milliseconds=time["ahead"]))
 
     def produce(

@@ -5,6 +5,7 @@ import re
 from base64 import b64encode
 from collections.abc import Callable, Iterable, Mapping
 from enum import Enum
+from string.templatelib import Template
 from types import SimpleNamespace
 from typing import Any, TypeGuard
 from uuid import uuid4
@@ -20,7 +21,7 @@ _SCHEMA = {"key": "key_schema", "value": "schema"}
 
 def is_list(value: object) -> TypeGuard[Iterable[object]]:
     """Whether it is several records instead of one. A named tuple is a value."""
-    is_one = isinstance(value, str | _BYTES | Mapping | Enum) or is_model(value) or hasattr(value, "_fields")
+    is_one = isinstance(value, str | _BYTES | Mapping | Enum | Template) or is_model(value) or hasattr(value, "_fields")
     return isinstance(value, Iterable) and not is_one
 
 

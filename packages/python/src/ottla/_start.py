@@ -3,7 +3,7 @@
 import json
 import os
 from collections.abc import Sequence
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from ._broker import Broker, topic_json
 from ._control import Control
@@ -12,7 +12,7 @@ from ._process import Process
 from ._unmocked import real_files
 from ._values import Configs, Topic
 
-_Path: TypeAlias = str | os.PathLike[str]
+type _Path = str | os.PathLike[str]
 
 
 def start(

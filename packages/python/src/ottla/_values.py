@@ -4,13 +4,13 @@ from base64 import b64decode
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
-from typing import Any, Literal, TypeAlias, TypedDict
+from typing import Any, Literal, TypedDict
 
-Duration: TypeAlias = timedelta | str
+type Duration = timedelta | str
 """Text has a unit, such as `"10 s"` or `"7 days"`."""
 
-Configs: TypeAlias = Mapping[str, str | int | float | bool | list[str]]
-Schema: TypeAlias = Literal[True] | str | int | Mapping[str, str | int]
+type Configs = Mapping[str, str | int | float | bool | list[str]]
+type Schema = Literal[True] | str | int | Mapping[str, str | int]
 
 
 class Record(TypedDict, total=False):
@@ -30,7 +30,7 @@ class Record(TypedDict, total=False):
     key_schema: Schema
     offset: int
     """Only in a match."""
-    where: "Callable[[ReceivedRecord], object]"
+    where: Callable[[ReceivedRecord], object]
     """Only in a match: a condition in addition to the other properties."""
 
 
@@ -76,10 +76,10 @@ class ReceivedRecord:
     decode_error: str | None = field(repr=False)
 
 
-RecordLike: TypeAlias = Record | ReceivedRecord | object
+type RecordLike = Record | ReceivedRecord | object
 """Any object but a mapping is the value alone."""
 
-Serializer: TypeAlias = Callable[..., bytes | str | None]
+type Serializer = Callable[..., bytes | str | None]
 """A function of the key or value, or a serializer of confluent-kafka."""
 
 

@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -120,7 +121,8 @@ final class Command {
         }
         PosixFileAttributes attributes = Files.readAttributes(cache, PosixFileAttributes.class);
         // A new file has the owner of this process, whose name Java does not know in every container.
-        Path own = Files.createTempFile(cache, "owner", "");
+        // Not createTempFile, which loads the security providers for its random name.
+        Path own = Files.createFile(cache.resolve("owner" + ThreadLocalRandom.current().nextLong()));
         boolean isOwn = Files.getOwner(own).equals(attributes.owner());
         Files.delete(own);
         if (!isOwn

@@ -67,7 +67,7 @@ class AnnotatedTest {
         try (var kafka = new org.testcontainers.containers.KafkaContainer(
                 org.testcontainers.utility.DockerImageName.parse("confluentinc/cp-kafka:7.6.0"))) {
             kafka.withExposedPorts(9092, 9093).start();
-            ExecResult brokers = kafka.execInContainer("kafka-broker-api-versions", "--bootstrap-server", "localhost:9092");
+            var brokers = kafka.execInContainer("kafka-broker-api-versions", "--bootstrap-server", "localhost:9092");
             assertTrue(brokers.getStdout().startsWith("localhost:" + kafka.getMappedPort(9093)), brokers.toString());
         }
     }
