@@ -15,12 +15,12 @@ jobs:
       - uses: actions/setup-go@v6
         with: { go-version-file: go.mod }
       - uses: actions/setup-node@v5
-        with: { node-version: 26 }
+        with: { node-version: 26, package-manager-cache: false }
       - id: ottla
         uses: actions/cache@v4
         with:
           path: ~/ottla
-          key: ottla-${{ env.COMMIT }}-${{ runner.os }}-${{ runner.arch }}
+          key: ottla-go-${{ env.COMMIT }}-${{ runner.os }}-${{ runner.arch }}
       - if: steps.ottla.outputs.cache-hit != 'true'
         run: |
           git clone "$REPOSITORY" "$RUNNER_TEMP/ottla" && cd "$RUNNER_TEMP/ottla" && git checkout "$COMMIT"

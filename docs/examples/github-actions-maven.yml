@@ -15,14 +15,14 @@ jobs:
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: 25 }
       - uses: actions/setup-node@v5
-        with: { node-version: 26 }
+        with: { node-version: 26, package-manager-cache: false }
       - id: ottla
         uses: actions/cache@v4
         with:
           path: |
             ~/ottla
             ~/.m2/repository/ottla
-          key: ottla-${{ env.COMMIT }}-${{ runner.os }}-${{ runner.arch }}
+          key: ottla-maven-${{ env.COMMIT }}-${{ runner.os }}-${{ runner.arch }}
       - if: steps.ottla.outputs.cache-hit != 'true'
         run: |
           git clone "$REPOSITORY" "$RUNNER_TEMP/ottla" && cd "$RUNNER_TEMP/ottla" && git checkout "$COMMIT"

@@ -18,7 +18,7 @@ jobs:
         uses: actions/cache@v4
         with:
           path: ~/ottla
-          key: ottla-${{ env.COMMIT }}-${{ runner.os }}-${{ runner.arch }}
+          key: ottla-python-${{ env.COMMIT }}-${{ runner.os }}-${{ runner.arch }}
       - if: steps.ottla.outputs.cache-hit != 'true'
         run: |
           pip wheel --no-deps --wheel-dir ~/ottla "git+$REPOSITORY@$COMMIT#subdirectory=packages/python"

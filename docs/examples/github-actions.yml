@@ -12,6 +12,7 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 26
+          package-manager-cache: false
       - run: npm ci
       - run: npx --no-install ottla run --topics orders --evidence ottla-evidence -- npm test
       - uses: actions/upload-artifact@v7

@@ -30,7 +30,7 @@ const programs: Readonly<Record<string, () => Promise<string>>> = {
   'Python, with the wheel': () =>
     run(['python', programFile('scenario.py')], tmpdir(), withoutNode(installed.pythonBin)),
   'Java, with the platform jar': async () => {
-    const json = join(await mavenJars('com.grack:nanojson:1.9'), '*');
+    const json = join(await mavenJars('com.grack:nanojson:1.10'), '*');
     const classPath = [installed.jar, installed.platformJar, json, await kafkaClassPath()].join(':');
     const { command, args } = javaCommand(classPath, programFile('Scenario.java'), []);
     return run([command, ...args], tmpdir(), withoutNode());

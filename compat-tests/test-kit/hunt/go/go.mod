@@ -2,6 +2,7 @@ module hunt
 
 go 1.27
 
+// The hunt must find the faults of these releases, which docs/reference/hunt.md lists.
 require (
 	github.com/IBM/sarama v1.42.1
 	github.com/segmentio/kafka-go v0.4.47
