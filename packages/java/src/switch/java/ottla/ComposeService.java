@@ -8,12 +8,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,10 +36,12 @@ public final class ComposeService implements AutoCloseable {
     private final Map<String, String> mounts = new ConcurrentHashMap<>();
     /** Hold the published ports until the start. */
     private final List<ServerSocket> reserved = new ArrayList<>();
-    /** Those on the host of the listeners that advertise another port. */
+    private final List<Integer> openPorts = new CopyOnWriteArrayList<>();
+    /** The open ports that advertise another one, where a command could find a broker of the host. */
     private final List<Integer> misleadingPorts = new CopyOnWriteArrayList<>();
+    /** The ready message is read up to the end of its addresses. */
+    private final CompletableFuture<Void> announced = new CompletableFuture<>();
     private String listeners = "";
-    private volatile String innerAddress;
     private volatile BrokerProcess process;
     private Ottla ottla;
 
@@ -116,19 +121,17 @@ public final class ComposeService implements AutoCloseable {
 
     /** The address on the host for a port of a listener, which is one in the container or a published one. */
     public Optional<String> address(int port) {
-        // Such a listener would send the command to another broker of the host.
-        if (misleadingPorts.contains(ports.getOrDefault(port, port))) {
-            return Optional.of(ottla.bootstrapServers())
-                    .filter(first -> misleadingPorts.stream().noneMatch(each -> first.endsWith(":" + each)));
+        int onHost = ports.getOrDefault(port, port);
+        if (ports.containsValue(onHost)) {
+            return misleadingPorts.contains(onHost) ? innerAddress() : Optional.of("localhost:" + onHost);
         }
-        return ports.containsKey(port) || ports.containsValue(port)
-                ? Optional.of("localhost:" + ports.getOrDefault(port, port))
-                : Optional.ofNullable(innerAddress).filter(address -> listeners.matches(".*:" + port + "\\b.*"));
+        return innerAddress().filter(any -> listeners.matches(".*:" + port + "\\b.*"));
     }
 
-    /** That of the first listener that is not published, or else of the first one. */
-    public String innerAddress() {
-        return innerAddress == null ? ottla.bootstrapServers() : innerAddress;
+    /** That of the first listener that is not published, or else of the first one. Empty if all lead elsewhere. */
+    public Optional<String> innerAddress() {
+        return openPorts.stream().filter(port -> !misleadingPorts.contains(port))
+                .min(Comparator.comparing(ports::containsValue)).map(port -> "localhost:" + port);
     }
 
     /** Each variable is {@code NAME=value}. */
@@ -138,21 +141,27 @@ public final class ComposeService implements AutoCloseable {
                 List.of("--compose=" + writeFile(program, variables), "--memory", "--no-metrics", "--no-console");
         releasePorts();
         process = BrokerProcess.start(flags, false, Map.of(), output.andThen(this::read));
+        announced.orTimeout(Channel.stopSeconds, TimeUnit.SECONDS).join();
         ottla = new Ottla(process, new Control(process));
         RUNNING.add(ottla);
     }
 
     private void read(String line) {
-        Pattern.compile("is published on port (\\d+), but sends").matcher(line).results()
-                .forEach(port -> misleadingPorts.add(Integer.valueOf(port.group(1))));
+        if (line.startsWith("Taken:")) {
+            announced.complete(null);
+        }
         if (line.startsWith("Ottla is ready")) {
-            innerAddress = Pattern.compile("localhost:(\\d+)").matcher(line).results()
-                    .filter(address -> !ports.containsValue(Integer.valueOf(address.group(1))))
-                    .map(address -> address.group()).findFirst().orElse(null);
+            openPorts.addAll(portsIn(line));
+        } else if (line.startsWith("Clients of ")) {
+            misleadingPorts.add(portsIn(line).get(0));
         } else if (line.matches("(Taken|Not \\w+):.*") || process == null && line.matches("(?i)\\S+ warn.*")) {
             Level level = line.startsWith("Taken") ? Level.INFO : Level.WARNING;
             System.getLogger("ottla").log(level, image + " is Ottla, by ottla-switch. " + line);
         }
+    }
+
+    private static List<Integer> portsIn(String line) {
+        return Pattern.compile(":(\\d+)[, ]").matcher(line).results().map(it -> Integer.valueOf(it.group(1))).toList();
     }
 
     private String writeFile(List<String> program, List<String> variables) throws IOException {

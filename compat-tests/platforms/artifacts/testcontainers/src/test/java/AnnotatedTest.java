@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.testcontainers.containers.KafkaContainer;
 import org.testcontainers.containers.output.ToStringConsumer;
 import org.testcontainers.images.builder.Transferable;
@@ -62,10 +64,17 @@ class AnnotatedTest {
         assertEquals(0, reset.getExitCode(), reset.toString());
     }
 
-    @Test
-    void anExposedInnerListenerDoesNotLeadToTheHost() throws Exception {
-        try (var kafka = new org.testcontainers.containers.KafkaContainer(
-                org.testcontainers.utility.DockerImageName.parse("confluentinc/cp-kafka:7.6.0"))) {
+    /** The first listener is the bootstrap server, so both orders count. */
+    @ParameterizedTest
+    @ValueSource(strings = {"BROKER://:9092,PLAINTEXT://:9093", "PLAINTEXT://:9093,BROKER://:9092"})
+    void anExposedInnerListenerDoesNotLeadToTheHost(String listeners) throws Exception {
+        try (var kafka = new KafkaContainer(DockerImageName.parse("confluentinc/cp-kafka:7.6.0")) {
+            @Override
+            protected void configure() {
+                super.configure();
+                withEnv("KAFKA_LISTENERS", listeners);
+            }
+        }) {
             kafka.withExposedPorts(9092, 9093).start();
             var brokers = kafka.execInContainer("kafka-broker-api-versions", "--bootstrap-server", "localhost:9092");
             assertTrue(brokers.getStdout().startsWith("localhost:" + kafka.getMappedPort(9093)), brokers.toString());

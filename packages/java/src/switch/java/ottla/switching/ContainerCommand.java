@@ -63,7 +63,8 @@ final class ContainerCommand {
 
     private static String translated(ComposeService service, String flag, String value) {
         if (flag.equals("--zookeeper")) {
-            return service.innerAddress();
+            return service.innerAddress()
+                    .orElseThrow(() -> Switch.refusal("--zookeeper, because each listener advertises another port"));
         }
         if (flag.matches(ADDRESS_FLAG) || value.startsWith("bootstrap.servers=")) {
             return ADDRESS.matcher(value).replaceAll(address -> service.address(Integer.parseInt(address.group(1)))
