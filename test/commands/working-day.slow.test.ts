@@ -145,7 +145,9 @@ describe('start --detach', () => {
     const below = { cwd: project.path('src') };
     await project.output(`${START} --port ${port}`, 1, below);
     expect(await project.output('status', 0, below)).toContain(`running for ${project.folder}\n`);
-    expect(await project.output('stop --wipe', 0, below)).toContain(`users in ${project.path('src/data')}\n`);
+    const wiped = await project.output('stop --wipe', 0, below);
+    expect(wiped).toContain(`ottla stop '${project.folder}' --wipe\n`);
+    expect(wiped).toContain(`users in ${project.path('src/data')}\n`);
     expect(await project.output('topics', 0, below)).toContain('here');
   });
 
@@ -281,6 +283,33 @@ test('the control API of a kept compose cluster deletes nothing, and explain fin
     await expect(call()).rejects.toThrow('For a cluster of their own, run `ottla stop`');
   expect(await kept.records('orders')).toHaveLength(1);
   await project.output('explain findings');
+  await kept.addFault({ api: 'Produce', error: 'INVALID_RECORD' });
+  await project.output('run --compose compose.yaml -- true');
+  await write(project, 'coffee');
+});
+
+test('the variables of status --env do not lead to the broker that has their port later', async () => {
+  const [first, second] = [new TestProject(), new TestProject()];
+  await first.output(START);
+  const env = parseEnv(await first.output('status --env')) as Record<string, string>;
+  await first.output('topics create orders', 0, { env });
+  await first.output('stop');
+  await second.output(`${START} --topics orders --port ${env['KAFKA_BROKERS']?.split(':')[1]}`);
+  expect(await first.output('topics delete orders --execute', 1, { env })).toContain(`${first.folder} is stopped`);
+});
+
+test('a project with --secure can be renamed, while it runs and while it is stopped', async () => {
+  const project = new TestProject({ 'a/README': '' });
+  const at = (name: string): { cwd: string } => ({ cwd: project.path(name) });
+  await project.output(`${START} --secure --topics orders`, 0, at('a'));
+  renameSync(project.path('a'), project.path('b'));
+  await eventually(async () => expect(await project.output('topics', 0, at('b'))).toContain('orders'));
+  await project.output('stop', 0, at('b'));
+  renameSync(project.path('b'), project.path('c'));
+  await project.output(`${START} --secure`, 0, at('c'));
+  const topics = await project.run('topics', at('c'));
+  await project.output('stop', 0, at('c'));
+  expect(topics).toMatchObject({ code: 0, output: expect.stringContaining('orders') });
 });
 
 test('run --compose waits for a start that is under way', async () => {
@@ -355,6 +384,15 @@ describe('stop', () => {
     cpSync(project.path('first'), project.path('data'), { recursive: true });
     expect(await project.output('stop --wipe', 1)).toContain('is another folder than');
     expect(readdirSync(project.path('data'))).toContain('meta.properties');
+  });
+
+  test('--wipe leaves a folder that another project uses too', async () => {
+    const [owner, guest] = [new TestProject(), new TestProject()];
+    for (const project of [owner, guest]) {
+      await project.output([...START.split(' '), '--data-dir', owner.path('data')]);
+      await project.output('stop');
+    }
+    expect(await guest.output('stop --wipe', 1)).toContain(`the project in ${owner.folder} has used the same data`);
   });
 
   test('names a project whose folder is gone, and ignores a relative XDG_STATE_HOME', async () => {

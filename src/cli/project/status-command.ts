@@ -5,6 +5,8 @@ import { clientVariables } from '../../start/launch/index.ts';
 import {
   allProjects,
   healthOf,
+  PROJECT_VARIABLE,
+  projectVariable,
   type Project,
   type ProjectRecord,
   type ProjectService,
@@ -32,10 +34,10 @@ async function status(project: Project | undefined, { json, env, all }: StatusOp
   const found = await Promise.all(records.map(statusOf));
   const isFine = found.length > 0 && found.every(({ state }) => state === 'running');
   const text = found.map(textOf).join('\n\n') || (all === true ? 'Ottla is not running for any project.' : NOT_RUNNING);
-  const service = records[0]?.service;
+  const { service, folder = '' } = records[0] ?? {};
   if (json === true) say(JSON.stringify(all === true ? found : (found[0] ?? { state: 'not running' })));
   else if (env !== true) say(text);
-  else if (isFine && service !== undefined) say(...exportsOf(service));
+  else if (isFine && service !== undefined) say(...exportsOf(service, folder));
   else process.stderr.write(`${text}\n`);
   return isFine ? 0 : 1;
 }
@@ -45,9 +47,9 @@ const quoted = (value: string): string =>
   /^[^"$`\\!]*$/.test(value) && value.includes("'") ? `"${value}"` : shellWord(value);
 
 /** Shells and the readers of .env files understand this form. */
-const exportsOf = (service: ProjectService): string[] =>
-  Object.entries(clientVariables({}, service)).flatMap(([name, value]) =>
-    value === undefined ? [] : `export ${name}=${quoted(value)}`,
+const exportsOf = (service: ProjectService, folder: string): string[] =>
+  Object.entries({ ...clientVariables({}, service), [PROJECT_VARIABLE]: projectVariable({ folder, service }) }).flatMap(
+    ([name, value]) => (value === undefined ? [] : `export ${name}=${quoted(value)}`),
   );
 
 /** Has no secret. */

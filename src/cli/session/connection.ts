@@ -10,7 +10,7 @@ import {
   type ClientEnvironment,
 } from '../../client/index.ts';
 import type { Properties } from '../../config/index.ts';
-import { DEFAULT_BROKER, ownCluster } from '../../start/project/index.ts';
+import { DEFAULT_BROKER, ownCluster, projectOfVariables } from '../../start/project/index.ts';
 import { assignment, duration, repeated, type Assignment } from './arguments.ts';
 import { profileNamed, readProfiles } from './profile-file.ts';
 
@@ -98,7 +98,10 @@ export async function readConnection(
     return { properties: over([]), currentProfile: profile.isCurrent ? profile.name : undefined };
   const isConfigured = options.commandConfig !== undefined || earlier.size > 0 || given.has('security.protocol');
   const isNamed = serversIn(given) !== undefined || given.has('bootstrap.controllers');
-  const project = isNamed ? undefined : await ownCluster(folder, environment, '-b');
+  const exported = serversIn(flags) === undefined ? projectOfVariables(environment, serversIn(given) ?? '') : undefined;
+  const project =
+    isNamed && exported === undefined ? undefined : await ownCluster(exported ?? folder, environment, '-b');
+  if (isNamed && project !== undefined) return { properties: over([]), clusterId: project.service.clusterId };
   if (project?.service.bootstrapServers) {
     const { bootstrapServers, registryUrl, secureFolder, clusterId } = project.service;
     const secure = new Map(isConfigured ? [] : read(secureFolder && join(secureFolder, 'client.properties')));

@@ -15,7 +15,7 @@ import { reportTurbulence } from './ending/report-turbulence.ts';
 import { launch } from './launch.ts';
 import { LOCAL_CONTROL, type ControlEndpoint, type LaunchOptions } from '../settings/index.ts';
 import { exitWith, isUserError, Stopping, temporaryFolder, UserCommand } from '../process/index.ts';
-import { runningCompose } from './project/running-compose.ts';
+import { endFaults, runningCompose } from './project/running-compose.ts';
 import type { TestKit } from './runners/running.ts';
 import { readTestBrokerReports, RUN_VARIABLE, type SurroundingRun } from './plan/test-brokers.ts';
 
@@ -41,7 +41,9 @@ async function run(given: LaunchOptions, words: readonly string[], testKit: Test
   Reflect.deleteProperty(process.env, RUN_VARIABLE);
   const service = await runningCompose(given, testKit);
   if (service !== undefined)
-    return new Stopping(silentLogger, true).follow(startCommand(words, given, inherited, service).command);
+    return new Stopping(silentLogger, true).follow(startCommand(words, given, inherited, service).command, (code) =>
+      endFaults(service).then(() => code),
+    );
   const { evidence } = given;
   const options = { ...withDefaults(given), ...(evidence !== undefined && { copyLog: openEvidence(evidence) }) };
   await launch(options, testKit, [], (plan, running, stopping, readyMessage) => {

@@ -3,7 +3,15 @@ export { allProjects, nearestProject, projectAt, runningProjects } from './findi
 export { healthOf, problemsIn, servicesOf, settled } from './health.ts';
 export { DETACHED_VARIABLE, Project, WATCH_MS } from './project.ts';
 export { type ProjectRecord, type ProjectService } from './record.ts';
-export { checkDefaultCluster, DEFAULT_BROKER, ownCluster, ProjectError } from './unnamed-cluster.ts';
+export {
+  checkDefaultCluster,
+  DEFAULT_BROKER,
+  ownCluster,
+  PROJECT_VARIABLE,
+  ProjectError,
+  projectOfVariables,
+  projectVariable,
+} from './unnamed-cluster.ts';
 export { differences, DIGEST, type Inputs } from './differences.ts';
 export { register, unlessFileError, unlessUnwritable, type Registration } from './registration.ts';
 export { untilStopped } from './stopping.ts';

@@ -1,8 +1,8 @@
 /** Makes this process the broker of its project. */
-import { isAbsolute } from 'node:path';
-import { every, folderId, isFileError, isInside, realPath, systemClock } from '../../base/index.ts';
+import { isAbsolute, join } from 'node:path';
+import { diskFileSystem, every, folderId, isFileError, isInside, realPath, systemClock } from '../../base/index.ts';
 import { differences, type Inputs } from './differences.ts';
-import { exists, WATCH_MS, type Project } from './project.ts';
+import { exists, namesIn, WATCH_MS, type Project } from './project.ts';
 import { movedTo, type ProjectRecord, type ProjectService } from './record.ts';
 
 /**
@@ -70,7 +70,11 @@ export class Registration {
     if (this.#isClaiming) return;
     const folder = realPath('.');
     const isMoved = folder !== this.#record.folder && isAbsolute(folder);
-    if (isMoved) this.#record = movedTo(this.#record, folder);
+    if (isMoved) {
+      const before = this.#record.service?.secureFolder;
+      this.#record = movedTo(this.#record, folder);
+      moveClientSettings(before, this.#record.service?.secureFolder);
+    }
     if (this.#isRecorded()) return isMoved ? this.#change({}) : undefined;
     this.#isClaiming = true;
     this.#project.release();
@@ -87,6 +91,19 @@ export class Registration {
     // OverlayFS gives a folder another id at its first change.
     const folderIds = { ...Object.fromEntries(ofData), [record.folder]: folderId('.') };
     this.#project.write((this.#record = { ...record, folderIds }));
+  }
+}
+
+/** The files of `--secure` name each other by absolute paths. Throws FileError. */
+function moveClientSettings(before: string | undefined, now: string | undefined): void {
+  if (before === undefined || now === undefined || now === before) return;
+  for (const path of namesIn(now).map((name) => join(now, name))) {
+    const text = diskFileSystem.info(path)?.isDirectory ? '' : diskFileSystem.readFile(path).toString();
+    if (text.includes(before))
+      diskFileSystem.replaceFile(
+        path,
+        text.replaceAll(before, () => now),
+      );
   }
 }
 

@@ -29,6 +29,17 @@ export async function ownCluster(start: string, variables: Variables, flag: stri
   throw new ProjectError(`the broker of the project in ${folder} ${state}, or name a cluster with ${flag}`);
 }
 
+/** `ottla status --env` sets it beside the addresses, which another broker can have later. */
+export const PROJECT_VARIABLE = 'OTTLA_PROJECT';
+
+export const projectVariable = ({ folder, service }: OwnCluster): string => `${service.bootstrapServers} ${folder}`;
+
+/** The folder of the project for which `ottla status --env` has printed these addresses. */
+export function projectOfVariables(variables: Variables, addresses: string): string | undefined {
+  const value = variables[PROJECT_VARIABLE];
+  return value?.startsWith(`${addresses} `) ? value.slice(addresses.length + 1) : undefined;
+}
+
 export interface DefaultUse {
   /** Separated by commas. */
   readonly addresses: string;

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { diskFileSystem as fs, folderId, GIT_IGNORE, isFileError, readFileIfThere } from '../../base/index.ts';
 import { isPartitionFile, ownNamesIn } from '../../storage/index.ts';
+import { allProjects } from './finding.ts';
 import type { Project } from './project.ts';
 import { ownFoldersOf } from './registration.ts';
 
@@ -94,6 +95,16 @@ export async function wipeData(project: Project | undefined, folder: string, say
   const replaced = folders.find(isReplaced);
   if (replaced !== undefined)
     throw new Error(`nothing was deleted, because ${replaced} is another folder than the one that the last start used`);
+  const ids = new Set(folders.map((path) => folderId(path) ?? path));
+  const user = allProjects(process.env)
+    .filter(({ state }) => state !== project.state)
+    .map((each) => each.read())
+    .find(
+      (each) =>
+        each?.dataFolders.some((path) => fs.info(path) && ids.has(each.folderIds?.[path] ?? path)) &&
+        folderId(each.folder),
+    );
+  if (user !== undefined) refuse(`the last start of the project in ${user.folder} has used the same data`);
   // A start waits for this lock.
   if ((await project.claim((before) => before?.startedMs === record.startedMs)) !== true)
     throw new Error('nothing was deleted, because the broker has been started again');

@@ -48,7 +48,7 @@ const REGISTRY = [
 
 /** These would take precedence, and lead the command to another cluster. */
 const OF_OTHER_CLUSTERS =
-  /^(OTTLA_(PROFILE|COMMAND_CONFIG|CONTROL_TOKEN|CLIENT_.+)|SPRING_KAFKA_\w+_BOOTSTRAP_?SERVERS)$/;
+  /^(OTTLA_(PROFILE|PROJECT|COMMAND_CONFIG|CONTROL_TOKEN|CLIENT_.+)|SPRING_KAFKA_\w+_BOOTSTRAP_?SERVERS)$/;
 
 export function clientVariables(inherited: NodeJS.ProcessEnv, addresses: ClientAddresses): NodeJS.ProcessEnv {
   const { bootstrapServers, registryUrl, proxyUrl, controlUrl, controlToken, secureFolder } = addresses;

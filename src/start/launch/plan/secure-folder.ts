@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { resolve } from 'node:path';
+import { basename, resolve } from 'node:path';
 import { STANDARD_AUTHORIZER } from '../../../security/authorization/index.ts';
 import { diskFileSystem, shellWord, systemClock, systemRandom, writePrivateFiles } from '../../../base/index.ts';
 import { UnusableConfigError, type NodeSettings } from '../../../broker/index.ts';
@@ -89,6 +89,12 @@ export async function readSecureFolder(path: string, host: string | undefined): 
   const read = readPropertiesFile(unwritten ? Buffer.from(unwritten[BROKER_FILE]) : diskFileSystem.readFile(file));
   if (read === undefined) throw new UnusableConfigError([{ name: '--secure', message: `${file} is not a text file` }]);
   const properties = new Map(read.properties);
+  // The folder may have been moved or copied.
+  for (const [name, own] of Object.entries({
+    'ssl.keystore.location': 'broker.pem',
+    'ssl.truststore.location': 'ca.pem',
+  }))
+    if (properties.get(name)?.endsWith(`${basename(folder)}/${own}`)) properties.set(name, `${folder}/${own}`);
   const { readJaas } = await import('../../../security/authentication/index.ts');
   const jaas = readJaas(properties.get(PLAIN) ?? '');
   const password = typeof jaas === 'string' ? undefined : jaas.options.get(`user_${USER}`);

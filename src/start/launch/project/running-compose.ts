@@ -64,3 +64,13 @@ export async function runningCompose(options: LaunchOptions, testKit: TestKit): 
   );
   return service;
 }
+
+/** The faults of a test must not stay in the developer's cluster. An operation fails if it has nothing to end. */
+export async function endFaults({ controlUrl, controlToken }: ProjectService): Promise<void> {
+  const headers = {
+    'content-type': 'application/json',
+    ...(controlToken && { authorization: `Bearer ${controlToken}` }),
+  };
+  for (const operation of ['stopTurbulence', 'clearFaults', 'heal'])
+    await fetch(`${controlUrl}/${operation}`, { method: 'POST', headers }).catch(() => undefined);
+}
