@@ -42,7 +42,7 @@ export async function addRemoteLags(offsets: readonly GroupOffset[], sources: So
     const uncommitted = some.filter(({ committed }) => committed === undefined);
     const [lagOf, beginningOf] = await Promise.all([
       measureLag(client, some, ONCE),
-      beginnings(client, uncommitted, ONCE),
+      beginnings(client, uncommitted, ONCE, false),
     ]);
     // In doubt the later beginning counts, so that an idle member raises no alert.
     const positionOf = (each: GroupOffset): number | undefined => {

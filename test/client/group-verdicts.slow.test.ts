@@ -376,3 +376,19 @@ test('a user who may not see all topics is not told that a stopped group has cau
     summary: expect.stringContaining('topics that no ACL lets you describe'),
   });
 });
+
+test("a member that has crashed is not taken for another group's consumer with the same client id", async () => {
+  const own = await broker({ records: { orders: [OLD, OLD] } });
+  const kafka = new kafkajs.Kafka({ brokers: [own.bootstrapServers], logLevel: kafkajs.logLevel.NOTHING });
+  for (const groupId of ['watcher', 'billing']) {
+    const one = kafka.consumer({ groupId, maxWaitTimeInMs: 50 });
+    endings.push(() => one.disconnect());
+    await one.subscribe({ topic: 'orders' });
+    const running = one.run({ autoCommit: false, eachMessage: async () => {} });
+    // Like one that has crashed, it is a member without a fetch.
+    if (groupId === 'billing') one.pause([{ topic: 'orders' }]);
+    await running;
+    if (groupId === 'watcher') await own.waitForGroup(groupId, PATIENT);
+  }
+  expect((await commandsFor(own.bootstrapServers).run('groups describe billing')).out).toContain('up to 2');
+});

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { Command, Option } from 'commander';
 import { describeConfigs, describeTopics, Producer, producerOptions, type Client } from '../../client/index.ts';
-import { ENCODINGS, formOf } from '../../schemas/readable-records/index.ts';
+import { ENCODINGS, formOf, jsonIn } from '../../schemas/readable-records/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { COMPRESSION_TYPES, type CompressionType } from '../../wire/records/index.ts';
 import { counted } from '../output/text.ts';
@@ -158,7 +158,9 @@ async function writeRecords(
   let line: number | undefined;
   let toJudge = (options.json ?? options.whole) === true ? 0 : JUDGED_LINES;
   const { key, keySeparator, header, valueSchema, valueSchemaFile } = options;
-  const isPlain = (key ?? keySeparator ?? header ?? valueSchema ?? valueSchemaFile ?? options.null) === undefined;
+  const isJsonLines = /\.(jsonl|ndjson)$/i.test(path) && framingOf(options) === 'lines' && keySeparator === undefined;
+  const isPlain =
+    !isJsonLines && (key ?? keySeparator ?? header ?? valueSchema ?? valueSchemaFile ?? options.null) === undefined;
   try {
     for await (const items of input.items(framingOf(options), options.encoding)) {
       for (const item of items) {
@@ -171,6 +173,7 @@ async function writeRecords(
         }
         const parsed = parse(item, partitions);
         const record = 'then' in parsed ? await parsed : parsed;
+        if (isJsonLines && record.value !== null && valueSchema === undefined) checkJsonLine(item.bytes);
         const checking = checks.check(record);
         if (checking !== undefined) await checking;
         if (!producer.write(record, line)) await producer.drained();
@@ -190,4 +193,12 @@ async function writeRecords(
     session.output.note(`Skipped ${counted(input.blankLines, 'blank line')}${place}. --encoding binary sends them.`);
   }
   return undefined;
+}
+
+function checkJsonLine(line: Buffer): void {
+  try {
+    jsonIn(line);
+  } catch (cause) {
+    throw new Error(`${(cause as Error).message}. To send any lines, name the file .txt`, { cause });
+  }
 }

@@ -59,8 +59,9 @@ export async function recordParser(session: Session, topic: string, options: Par
   const schemas = new Schemas(
     () => session.registry(),
     (error) => {
-      if (!isDecodeError(error))
-        session.output.note(`Records with schemas are copied from their Base64 fields unchecked: ${error.message}`);
+      if (isDecodeError(error) || options.withoutSchema === true) return;
+      const advice = 'Name the registry with --schema-registry, or send the bytes unchecked with --without-schema';
+      throw new Error(`it is unknown what the record's schema id means in this cluster: ${error.message}. ${advice}`);
     },
   );
   const files = await readSchemaFiles(session, options);
@@ -70,7 +71,8 @@ export async function recordParser(session: Session, topic: string, options: Par
     const [named, message] = [options[`${part}Schema`], options[`${part}Message`]];
     if (named === undefined && message !== undefined && options.json !== true)
       throw new UsageError(`--${part}-message needs --${part}-schema`);
-    const choice = named === true ? { subject } : named === undefined ? undefined : schemaChoice(named, subject);
+    const choice =
+      named === true ? { subject, usedIn: subject } : named === undefined ? undefined : schemaChoice(named, subject);
     const encode = choice && (await schemas.encoder({ ...choice, message }));
     return { subject, message, choice, encode, keepsUnknownId: options.withoutSchema };
   };

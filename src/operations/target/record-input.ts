@@ -122,11 +122,11 @@ export function timestampOf(time: unknown): number {
 export function schemaChoice(schema: RecordSchema, topic: string, side: Side): SchemaChoice {
   const usedIn = `${topic}-${side}`;
   if (typeof schema === 'number') return { id: schema, usedIn };
-  if (typeof schema === 'string') return { subject: schema };
+  if (typeof schema === 'string') return { subject: schema, usedIn };
   const given = schema === true ? {} : schema;
   check(SCHEMA, given, 'a schema');
   const { id, subject, version, message } = given;
-  if (id === undefined) return { subject: subject ?? usedIn, version, message };
+  if (id === undefined) return { subject: subject ?? usedIn, version, message, usedIn };
   if (subject !== undefined || version !== undefined) throw new Error('a schema has an id, or a subject and version');
   return { id, usedIn, message };
 }

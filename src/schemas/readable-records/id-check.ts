@@ -1,6 +1,7 @@
 import {
   idPath,
   RegistryRequestError,
+  registeredSubject,
   schemaHeaderOf,
   subjectPath,
   unframe,
@@ -48,8 +49,12 @@ export class IdCheck {
     const subject = `${this.#topic}-${part}`;
     const registry = await this.#registry().catch(() => undefined);
     // The response has the subject behind an alias.
-    const own = await registry
-      ?.request<{ readonly subject: string }>('GET', `${subjectPath(subject)}/versions/latest`)
+    const own = await (registry && registeredSubject(registry, subject))
+      ?.then((name) =>
+        name === undefined
+          ? name
+          : registry?.request<{ readonly subject: string }>('GET', `${subjectPath(name)}/versions/latest`),
+      )
       .catch(() => undefined);
     if (registry === undefined || own === undefined) return void (this.#passed[part] = true);
     const subjects = await subjectsOf(registry, id, subject).catch((error: unknown) =>

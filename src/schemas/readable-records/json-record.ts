@@ -218,7 +218,8 @@ async function encodedPart(
   // Such as a date as its number, or the file of an earlier release.
   if (isSameContent(decoded.value, decoded.normalize(content))) return { bytes };
   throw new OutdatedBytesError(
-    `"${part}" differs from "${part}Base64" under schema ${id}: remove the one that is outdated, or give --${part}-schema`,
+    `"${part}" differs from "${part}Base64" under schema ${id}, as the consumers of this topic read it. ` +
+      `If you have edited one, remove the other. Otherwise register its schema for ${subject}, and give --${part}-schema`,
   );
 }
 

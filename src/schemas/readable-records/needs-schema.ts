@@ -1,13 +1,6 @@
 import { describeConfigs, describeTopics, offsetsAt, readRanges, type Client } from '../../client/index.ts';
-import {
-  DEFAULT_SCHEMAS_TOPIC,
-  RegistryRequestError,
-  subjectPath,
-  type Part,
-  type RegistryClient,
-} from '../serde/index.ts';
+import { DEFAULT_SCHEMAS_TOPIC, registeredSubject, type Part, type RegistryClient } from '../serde/index.ts';
 
-const NOT_FOUND = 404;
 /** Limits the time that a command spends on the topic of a registry. */
 const MAX_READ_OFFSETS = 200_000;
 
@@ -20,11 +13,7 @@ export async function needsSchema(
 ): Promise<boolean> {
   const subject = `${topic}-${part}`;
   try {
-    const hasSubject = await registry.request('GET', `${subjectPath(subject)}/versions`).then(
-      () => true,
-      (error: unknown) =>
-        error instanceof RegistryRequestError && error.status === NOT_FOUND ? false : isStored(client, subject),
-    );
+    const hasSubject = await registeredSubject(registry, subject).then(Boolean, () => isStored(client, subject));
     if (!hasSubject) return false;
     const [described] = await describeConfigs(client, [{ type: 'topic', name: topic }]);
     // Such a topic takes JSON without an id on purpose, and refuses everything else.

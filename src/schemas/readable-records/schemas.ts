@@ -78,5 +78,5 @@ export const isDecodeError = (error: Error): boolean => error instanceof DecodeE
 export function schemaChoice(text: string, usedIn: string): SchemaChoice {
   if (/^\d+$/.test(text)) return { id: Number(text), usedIn };
   const [, subject = text, version = 'latest'] = /^(.+):(\d+|latest)$/.exec(text) ?? [];
-  return { subject, version: version === 'latest' ? version : Number(version) };
+  return { subject, version: version === 'latest' ? version : Number(version), usedIn };
 }

@@ -1,4 +1,5 @@
 import type { ConsumedRecord } from '../../client/index.ts';
+import { originOf } from '../../operations/admin/index.ts';
 import { schemaHeaderOf, type Decoded, type Part } from '../serde/index.ts';
 import type { Column } from './columns.ts';
 import { hasUnreadFields } from './filter/field-path.ts';
@@ -70,13 +71,15 @@ async function decodeAll(
 ): Promise<ShownRecord[]> {
   const shown: ShownRecord[] = [];
   for (const record of records) {
+    // A dead letter has the schema ids of the topic that it came from.
+    const source = (record.headers.length > 0 && originOf(record)?.topic) || record.topic;
     const key = files.key
       ? files.key(record.key)
-      : schemas.decodeSoon(record.key, schemaHeaderOf(record.headers, 'key'), `${record.topic}-key`);
+      : schemas.decodeSoon(record.key, schemaHeaderOf(record.headers, 'key'), `${source}-key`);
     const decodedKey = key instanceof Promise ? await key : key;
     const value = files.value
       ? files.value(record.value)
-      : schemas.decodeSoon(record.value, schemaHeaderOf(record.headers, 'value'), `${record.topic}-value`);
+      : schemas.decodeSoon(record.value, schemaHeaderOf(record.headers, 'value'), `${source}-value`);
     const decodedValue = value instanceof Promise ? await value : value;
     // A spread takes several times as long.
     const { topic, partition, offset, timestampMs, timestampType, leaderEpoch, headers, isAborted } = record;

@@ -93,11 +93,14 @@ function byDefinition(type: SchemaType, fs: FileSystem, places: readonly string[
       for (const [at, place] of places.entries()) {
         const all = indexOf(place, at).filter(({ defined }) => defined.includes(name));
         const own = all.filter(({ defined }) => defined[0] === name);
-        const [first, ...others] = own.length > 0 ? own : all;
+        const named = all.filter(({ path }) => places.some((each) => resolve(each) === resolve(path)));
+        const [first, ...others] = [named, own, all].find(({ length }) => length > 0) ?? [];
         const rival = others.find(({ text }) => text !== first?.text);
         if (first === undefined) continue;
         if (rival !== undefined)
-          throw new Error(`both ${first.path} and ${rival.path} define ${name}: import one of them by its path`);
+          throw new Error(
+            `both ${first.path} and ${rival.path} define ${name}: name one of them with -I, or in importPaths`,
+          );
         return [first.path, first.defined[0] ?? name];
       }
     return undefined;

@@ -49,3 +49,4 @@ export {
   type SchemaChoice,
 } from './serde.ts';
 export { checkedTime, nanosecondsOf } from './times.ts';
+export { registeredSubject } from './topic-subject.ts';

@@ -4,6 +4,7 @@ import { isPlainObject, signedJson } from './exact-json.ts';
 import { compactJson } from './json-text.ts';
 import { idPath, RegistryRequestError, subjectPath, type RegistryClient } from './registry-client.ts';
 import { PREFIX_BYTES, unframe } from './schema-id.ts';
+import { registeredSubject } from './topic-subject.ts';
 
 const NOT_FOUND = 404;
 /** Binary records without a schema can contain any number of apparent ids. */
@@ -12,8 +13,8 @@ const MAX_CACHED_IDS = 10_000;
 /** A registered schema. `usedIn` is the subject of the topic, which selects the context of an id. `message` names a Protobuf message; the default is the first of the schema. */
 export type SchemaChoice = (
   | { readonly subject: string; readonly version?: number | 'latest' | undefined }
-  | { readonly id: number; readonly usedIn?: string }
-) & { readonly message?: string | undefined };
+  | { readonly id: number }
+) & { readonly usedIn?: string; readonly message?: string | undefined };
 
 /**
  * Throws an error that names the field if the value does not fit the schema.
@@ -154,9 +155,9 @@ export class Serde {
 
   /** Rejects with RegistryRequestError if the schema is not registered. */
   async encoder(choice: SchemaChoice): Promise<Encoder> {
-    const path =
-      'id' in choice ? idPath(choice.id, choice.usedIn) : versionPath(choice.subject, choice.version ?? 'latest');
-    const registered = await this.#registry.request<Registered>('GET', path);
+    const registered = await ('id' in choice
+      ? this.#registry.request<Registered>('GET', idPath(choice.id, choice.usedIn))
+      : this.#version(choice));
     const name = 'id' in choice ? `schema ${choice.id}` : `the schema of ${choice.subject}`;
     const { domainRules, encodingRules } = registered.ruleSet ?? {};
     const rule = [...(domainRules ?? []), ...(encodingRules ?? [])].find(
@@ -190,6 +191,23 @@ export class Serde {
     // Throws if the schema has no such message.
     codec.encoder(named);
     return named;
+  }
+
+  /** Rejects if the consumers of the topic would find another schema under the id, because each context has its own ids. */
+  async #version({
+    subject: given,
+    version = 'latest',
+    usedIn,
+  }: Extract<SchemaChoice, { subject: string }>): Promise<Registered> {
+    const subject = (given === usedIn && (await registeredSubject(this.#registry, given))) || given;
+    const registered = await this.#registry.request<Registered>('GET', versionPath(subject, version));
+    const context = /^:\.[^:]+:/.exec(subject)?.[0];
+    if (usedIn === undefined || context === undefined) return registered;
+    const read = await this.#registry.request<Registered>('GET', idPath(registered.id, usedIn)).catch(() => undefined);
+    if (read?.schema === registered.schema) return registered;
+    throw new Error(
+      `consumers would look up the id ${registered.id} of ${subject} in another context: register the schema as ${context}${usedIn} too`,
+    );
   }
 
   #withId(id: number | string, subject: string): Promise<Identified | undefined> {

@@ -1,4 +1,5 @@
 /** Decodes stored records, and converts them to the form that tests get. */
+import { originOf } from '../../operations/admin/index.ts';
 import { isUtf8 } from 'node:buffer';
 import { forEachInSlices, systemClock } from '../../base/index.ts';
 import { SCHEMAS_TOPIC } from '../../schemas/registry/index.ts';
@@ -42,7 +43,7 @@ function decoder(target: Target): (record: StoredRecord) => Promise<ReadRecord> 
   return async (record) => {
     const decoded: ReadRecord['decoded'] = {};
     for (const side of ['key', 'value'] as const) {
-      const [bytes, subject] = [record[side], `${record.topic}-${side}`];
+      const [bytes, subject] = [record[side], `${originOf(record)?.topic ?? record.topic}-${side}`];
       try {
         const content =
           bytes === null ? undefined : await serde.decode(bytes, schemaHeaderOf(record.headers, side), subject);

@@ -31,7 +31,7 @@ export interface Origin {
 const prefixOf = ({ key }: RecordHeader): string => (key.endsWith('topic') ? key.slice(0, -'topic'.length) : '');
 
 /** Where a dead letter last failed; undefined for other records. */
-export function originOf({ headers }: ConsumedRecord): Origin | undefined {
+export function originOf({ headers }: { readonly headers: readonly RecordHeader[] }): Origin | undefined {
   const named = headers.findLast((header) => ORIGINS.has(prefixOf(header)));
   if (named === undefined || named.value === null) return undefined;
   const prefix = prefixOf(named);

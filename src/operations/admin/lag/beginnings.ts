@@ -1,7 +1,11 @@
 import { readerHash, signHash, type ReaderSign } from '../../../wire/records/index.ts';
 import {
+  asValue,
   byPartition,
+  describeGroups,
   isKafkaError,
+  listAvailableGroups,
+  partitionName,
   listOffsetsFrom,
   type CallOptions,
   type Client,
@@ -27,11 +31,30 @@ export interface Beginning extends Outcome {
 /** What tells a leader which member has fetched. */
 export type MemberClient = Pick<MemberDescription, 'clientId' | 'clientHost'>;
 
-/** Asks the leaders. Returns a function that gives the beginning of a member in one of the partitions. */
+const keyOf = (partition: TopicPartition, reader: number): string => `${partitionName(partition)} ${reader}`;
+
+/** How many members of all groups own a partition, by `keyOf`. Those of groups that this user may not see are missing. */
+async function ownersOf(client: Client): Promise<ReadonlyMap<string, readonly unknown[]>> {
+  const listed = await listAvailableGroups(client).catch(asValue);
+  const ids = isKafkaError(listed)
+    ? []
+    : listed.groups.filter(({ state }) => state !== 'Empty').map(({ groupId }) => groupId);
+  const members = (await describeGroups(client, ids)).flatMap((group) => group.members);
+  const keys = members.flatMap(({ assignment, clientId, clientHost }) =>
+    assignment.map((each) => keyOf(each, readerHash(clientId, clientHost))),
+  );
+  return Map.groupBy(keys, String);
+}
+
+/**
+ * Asks the leaders. Returns a function that gives the beginning of a member in one of the partitions.
+ * @param asksGroups makes sure that a beginning is not that of a member of another group, with the same client id and host
+ */
 export async function beginnings(
   client: Client,
   partitions: readonly TopicPartition[],
   options: CallOptions,
+  asksGroups: boolean,
 ): Promise<(partition: TopicPartition, member: MemberClient | undefined) => Beginning> {
   const query = { timeoutMs: client.requestTimeoutMs, withFirstFetches: true } as const;
   const results = await client.toLeaders(
@@ -42,13 +65,17 @@ export async function beginnings(
   const resultOf = byPartition(
     partitions.map(({ topic, partition }, at) => ({ topic, partition, result: results[at] })),
   );
+  const isKnown = results.some((each) => !isKafkaError(each) && each.firstFetches.length > 0);
+  const owners = asksGroups && isKnown ? await ownersOf(client) : undefined;
   return (partition, member) => {
     const result = resultOf(partition)?.result;
     if (result === undefined || isKafkaError(result))
       return { start: -1, offset: -1, highest: undefined, error: result };
     const reader = member && readerHash(member.clientId, member.clientHost);
-    const offsets = result.firstFetches
-      .filter((each) => each.reader === reader)
+    const fetches = result.firstFetches.filter((each) => each.reader === reader);
+    // A member that has crashed has no entry.
+    const isComplete = fetches.length >= (owners?.get(keyOf(partition, reader ?? 0))?.length ?? 0);
+    const offsets = (isComplete ? fetches : [])
       .map(({ fetchOffset }) => Math.max(fetchOffset, result.offset))
       .sort((one, other) => one - other);
     const signs = ({ clientId, clientHost }: MemberClient, sign?: ReaderSign): number[] => {

@@ -170,7 +170,12 @@ export async function groupLags(
     const { end } = lagOf(each, undefined);
     return end !== undefined && (groupIds.length === 1 || (each.committed?.offset ?? -1) < end);
   };
-  const beginningOf = await beginnings(client, distinctPartitions(progress.flat().filter(needsStart)), options);
+  const beginningOf = await beginnings(
+    client,
+    distinctPartitions(progress.flat().filter(needsStart)),
+    options,
+    progress.flat().some(({ member, committed }) => member !== undefined && (committed?.offset ?? -1) < 0),
+  );
   const measured = await mapInSlices(client.clock, progress.entries(), ([index, partitions]) => {
     const shareOf = byPartition(starts[index] ?? []);
     return partitions.map((each) =>

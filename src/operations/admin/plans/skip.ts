@@ -59,7 +59,7 @@ async function beginningOf(
   place: TopicPartition,
 ): Promise<number | undefined> {
   const { member } = byPartition(partitions)(place) ?? {};
-  const { offset, highest } = (await beginnings(client, [place], {}))(place, member);
+  const { offset, highest } = (await beginnings(client, [place], {}, true))(place, member);
   return offset === highest ? offset : undefined;
 }
 

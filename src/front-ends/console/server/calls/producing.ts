@@ -30,7 +30,7 @@ import { unprotected } from '../internal-topics.ts';
 import { pacing } from '../pacing.ts';
 import { checking, failureOf, Refusal } from '../refusal.ts';
 import type { Session } from '../session.ts';
-import { hasSubject } from './schemas.ts';
+import { topicSubject } from './schemas.ts';
 
 const PARTS = ['key', 'value'] as const;
 
@@ -41,7 +41,10 @@ async function bytesOf(content: NewContent, topic: string, part: Part, schemas: 
     async () => {
       if ('base64' in content) return bytesOfBase64(content.base64.replace(/\s/g, ''));
       const { schema, message } = content;
-      const choice = typeof schema === 'number' ? { id: schema, usedIn: `${topic}-${part}` } : { subject: schema };
+      const choice = {
+        ...(typeof schema === 'number' ? { id: schema } : { subject: schema }),
+        usedIn: `${topic}-${part}`,
+      };
       const json = Buffer.from(content.json);
       return (await schemas.encoder({ ...choice, message }))(jsonIn(json), json);
     },
@@ -98,8 +101,8 @@ async function recordReader(
   const given = { key: asGiven('key'), value: asGiven('value') };
   const ofTopic = { ...given };
   for (const part of follows ? PARTS : []) {
-    const choice = { subject: given[part].subject };
-    if (await hasSubject(session, choice.subject))
+    const choice = { subject: given[part].subject, usedIn: given[part].subject };
+    if ((await topicSubject(session, choice.subject)) !== undefined)
       ofTopic[part] = { ...given[part], choice, encode: await schemas.encoder(choice) };
   }
   return async ({ bytes: line, json }) => {

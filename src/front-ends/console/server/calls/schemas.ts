@@ -1,5 +1,11 @@
 import { compareNames } from '../../../../client/index.ts';
-import { latestVersions, decodedJson, RegistryRequestError, subjectPath } from '../../../../schemas/serde/index.ts';
+import {
+  registeredSubject,
+  latestVersions,
+  decodedJson,
+  RegistryRequestError,
+  subjectPath,
+} from '../../../../schemas/serde/index.ts';
 import type { SchemaVersion, SubjectRow } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import { failureOf, Refusal } from '../refusal.ts';
@@ -28,7 +34,7 @@ export const pathOf = (subject: string): string => subjectPath(subject, { refusa
 const configPathOf = (subject: string): string => subjectPath(subject, { below: 'config', refusal });
 
 /** Rejects if that is unknown. */
-export async function hasSubject(session: Session, subject: string): Promise<boolean> {
+async function hasSubject(session: Session, subject: string): Promise<boolean> {
   try {
     await (await session.registry()).request('GET', `${pathOf(subject)}/versions`);
     return true;
@@ -38,13 +44,24 @@ export async function hasSubject(session: Session, subject: string): Promise<boo
   }
 }
 
+/** The full name of `TOPIC-key` or `TOPIC-value`; undefined also without a registry. */
+export async function topicSubject(session: Session, subject: string): Promise<string | undefined> {
+  try {
+    return await registeredSubject(await session.registry(), subject);
+  } catch (error) {
+    if (failureOf(error as Error).kind === 'missing') return undefined;
+    throw error;
+  }
+}
+
 /** JSON that the latest schema of a subject accepts; null if there is no such subject, or no sample was found. */
 async function sampleOf(session: Session, subject: string): Promise<string | null> {
   const [registry, schemas] = [await session.registry(), session.schemas(new Set())];
   const versionOf = (name: string, version: number | string): Promise<Registered> =>
     registry.request('GET', `${pathOf(name)}/versions/${version}`);
-  if (!(await hasSubject(session, subject))) return null;
-  const { id, schema, schemaType = 'AVRO', references = [] } = await versionOf(subject, 'latest');
+  const registered = await topicSubject(session, subject);
+  if (registered === undefined) return null;
+  const { id, schema, schemaType = 'AVRO', references = [] } = await versionOf(registered, 'latest');
   const ofAvro = async (): Promise<unknown> => {
     const referenced = await Promise.all(references.map((each) => versionOf(each.subject, each.version)));
     return avroSample(
