@@ -52,7 +52,7 @@ describe('Avro', () => {
   test('a refusal of a union is that of the closest record', async () => {
     const { encode } = await serdeOf('AVRO', record('R', { event: events }));
     expect(() => encode({ event: { id: 1, field30: 2, note: '' } })).toThrow(
-      /: event: E30 has no field note, only id, field30$/,
+      /^event: E30 has no field note, only id, field30 \(/,
     );
   });
 });
@@ -67,7 +67,7 @@ test.each([
 ] as const)('a refusal of %s begins with the misspelt field of a wide record', async (type, schema) => {
   const { encode } = await serdeOf(type, schema);
   expect(() => encode({ row: { mesurement_77: 1 } })).toThrow(
-    'it: row: Row has no field mesurement_77, only measurement_77,',
+    /^row: Row has no field mesurement_77, only measurement_77,/,
   );
 });
 
