@@ -24,6 +24,10 @@ import java.util.regex.Pattern;
  */
 record SharedProcess(Process child, int port, String token) {
     private static final Pattern READY = Pattern.compile("Ottla takes requests on port (\\d+) with the token (\\w+)");
+    /** At its exit, HotSpot waits up to 300 ms for threads in native code, such as the one that waits for a child. */
+    private static final int EXIT_MS = 300;
+    /** Each is closed when its broker has ended. */
+    private static final List<Socket> CONNECTIONS = new ArrayList<>();
 
     /** The process for the next start. */
     private static SharedProcess kept;
@@ -46,7 +50,38 @@ record SharedProcess(Process child, int port, String token) {
             kept = null;
         }
         kept = start(Channel.launch(command, List.of("--on-request"), variables));
-        return kept == null ? null : kept.open(request);
+        if (kept == null) {
+            return null;
+        }
+        kept.endBeforeJvm();
+        return kept.open(request);
+    }
+
+    private void endBeforeJvm() {
+        Thread hook = new Thread(this::endIfIdle, "ottla-exit");
+        try {
+            Runtime.getRuntime().addShutdownHook(hook);
+            // The hook keeps the classes of the test run in memory.
+            child.onExit().thenRun(() -> Runtime.getRuntime().removeShutdownHook(hook));
+        } catch (IllegalStateException error) {
+            // Another hook has asked for this broker.
+        }
+    }
+
+    /** Other hooks, such as Spring's, may still need their brokers. */
+    private void endIfIdle() {
+        synchronized (SharedProcess.class) {
+            if (kept != this || !CONNECTIONS.stream().allMatch(Socket::isClosed)) {
+                return;
+            }
+            kept = null;
+        }
+        try {
+            child.getOutputStream().close();
+            child.waitFor(EXIT_MS, TimeUnit.MILLISECONDS);
+        } catch (IOException | InterruptedException error) {
+            // The process also ends after the JVM.
+        }
     }
 
     private static SharedProcess start(Process child) throws InterruptedException {
@@ -94,6 +129,8 @@ record SharedProcess(Process child, int port, String token) {
             var output = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
             if ("accepted".equals(output.readLine())) {
                 socket.setSoTimeout(0);
+                CONNECTIONS.removeIf(Socket::isClosed);
+                CONNECTIONS.add(socket);
                 return new Channel(output, socket, child);
             }
         } catch (IOException error) {
