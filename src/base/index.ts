@@ -5,7 +5,7 @@ export { Backoff } from './backoff.ts';
 export { ChunkLoader } from './chunk-loader.ts';
 export { systemClock, type Clock, type Timer } from './clock.ts';
 export { copyTree, inside, type Place } from './copy-tree.ts';
-export { counted } from './counted.ts';
+export { andMore, counted, listed, shortened } from './counted.ts';
 export { shellWord } from './shell-word.ts';
 export { withinCpuTime } from './cpu-time.ts';
 export {
@@ -93,3 +93,4 @@ export { appendTo, keepBounded, olderPartOf } from './log-file.ts';
 export { folderId, realPath } from './path-identity.ts';
 export { instantText, isInstant } from './instant.ts';
 export type { Terminal } from './terminal.ts';
+export { isReadable, isText } from './text-bytes.ts';

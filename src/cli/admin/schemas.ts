@@ -1,4 +1,5 @@
 import { Command, InvalidArgumentError } from 'commander';
+import { COMPATIBILITY_LEVELS } from '../../schemas/registry/index.ts';
 import { messageOf } from '../../base/index.ts';
 import {
   latestVersions,
@@ -16,7 +17,6 @@ import type { Session } from '../session/session.ts';
 const TYPES = ['AVRO', 'PROTOBUF', 'JSON'] as const;
 type SchemaType = (typeof TYPES)[number];
 
-const LEVELS = ['NONE', ...['BACKWARD', 'FORWARD', 'FULL'].flatMap((level) => [level, `${level}_TRANSITIVE`])];
 /** Error codes of the registry: the subject or the version is soft-deleted already. */
 const SOFT_DELETED: readonly number[] = [40404, 40406];
 
@@ -45,7 +45,7 @@ export function schemasCommand(define: Define): Command {
   }
   define(schemas.command('compatibility [subject]'), compatibility)
     .description('show or set the compatibility level of a subject, or the default')
-    .option('--set <level>', LEVELS.join(', '), oneOf(LEVELS));
+    .option('--set <level>', COMPATIBILITY_LEVELS.join(', '), oneOf(COMPATIBILITY_LEVELS));
   define(schemas.command('delete <subject>'), remove)
     .description('delete a subject or a version; records with it stay readable')
     .argument('[version]', 'default: all', wholeNumber(1))

@@ -1,3 +1,4 @@
+import { listed } from '../../base/index.ts';
 import {
   allSucceeded,
   asValue,
@@ -53,8 +54,6 @@ const SLICE_RECORDS = 200;
 type Partition = TopicPartition & { readonly topicId: string };
 
 const MAX_NAMED = 10;
-const some = (names: readonly string[]): string =>
-  names.slice(0, MAX_NAMED).join(', ') + (names.length > MAX_NAMED ? ` and ${names.length - MAX_NAMED} more` : '');
 
 /** One run of `ottla consume`. */
 export class Consuming {
@@ -183,7 +182,9 @@ export class Consuming {
       return start < end ? [`${partitionName(each)} at ${offsetsText(start, end)}`] : [];
     });
     if (hidden.length > 0)
-      this.#session.output.note(`An open transaction hides the records of ${some(hidden)}. --uncommitted prints them.`);
+      this.#session.output.note(
+        `An open transaction hides the records of ${listed(hidden, MAX_NAMED)}. --uncommitted prints them.`,
+      );
   }
 
   /** A range that starts after its end is never fetched, so no leader refuses its offset. */
@@ -195,7 +196,7 @@ export class Consuming {
       (ends[at] ?? 0) < offset ? [`${partitionName(each)} at ${ends[at]}`] : [],
     );
     if (shorter.length === 0) return;
-    const message = `--offset ${offset} is after the end of ${some(shorter)}`;
+    const message = `--offset ${offset} is after the end of ${listed(shorter, MAX_NAMED)}`;
     // Partitions differ in length, so the offset is wrong only if none has it.
     if (shorter.length === partitions.length) this.#session.output.fail(message);
     else this.#session.output.note(`${message}.`);
@@ -233,7 +234,7 @@ export class Consuming {
       return offset > 0 && offset < logStart ? [`${partitionName(each)} at ${offsetsText(offset, logStart)}`] : [];
     });
     if (deleted.length > 0 && this.#printed < count && this.#left > 0 && !stop.aborted)
-      this.#session.output.fail(`the records of ${some(deleted)} were deleted before they were read`);
+      this.#session.output.fail(`the records of ${listed(deleted, MAX_NAMED)} were deleted before they were read`);
     // The start can lie behind an open transaction, and so after the end. --offset can also be after the end of a log.
     const isBehind = this.#follows && ranges.some((range) => range.offset > range.end);
     const limits = isBehind ? await offsetsAt(this.#client, partitions, 'latest', 'read_uncommitted') : ends;
@@ -256,7 +257,7 @@ export class Consuming {
   #reportUnread(rest: readonly OffsetRange[]): void {
     if (rest.length === 0) return;
     const { catchUp = false, last, until } = this.#options;
-    const names = some(rest.map(partitionName));
+    const names = listed(rest.map(partitionName), MAX_NAMED);
     const advice =
       (last ?? until) === undefined ? ' --catch-up prints those too, even if they come from this pipe.' : '';
     if (catchUp)
@@ -351,7 +352,8 @@ export class Consuming {
       const ends = await offsetsAt(this.#client, positions, 'latest', this.#reading.isolation);
       const behind = positions.filter(({ offset }, at) => offset < (ends[at] ?? 0));
       if (behind.length === 0) break;
-      if (deadline.leftMs === 0) throw new Error(`the records of ${some(behind.map(partitionName))} did not arrive`);
+      if (deadline.leftMs === 0)
+        throw new Error(`the records of ${listed(behind.map(partitionName), MAX_NAMED)} did not arrive`);
       records = await consumer.poll(IDLE_CHECK_MS);
     }
     return records;
@@ -360,7 +362,7 @@ export class Consuming {
   #noteOtherMembers(partitions: readonly TopicPartition[], { positions }: Consumer): void {
     const isOwn = byPartition(positions);
     const others = partitions.filter((each) => isOwn(each) === undefined).map(partitionName);
-    if (others.length > 0) this.#session.output.note(`Other members of the group read ${some(others)}.`);
+    if (others.length > 0) this.#session.output.note(`Other members of the group read ${listed(others, MAX_NAMED)}.`);
   }
 
   readonly #select = (records: readonly ConsumedRecord[]): Promise<readonly ShownRecord[]> => {

@@ -1,10 +1,9 @@
 import { resolve } from 'node:path';
 import { addAbortSignal } from 'node:stream';
-import { streamOfFile } from '../../base/index.ts';
+import { isText, streamOfFile } from '../../base/index.ts';
 import {
   cleanText,
   isBlank,
-  isText,
   JsonSplitter,
   LineCursor,
   Parts,

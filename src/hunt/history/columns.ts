@@ -1,4 +1,5 @@
 /** The parts of records that are equal in all calm runs. Column 0 is the key, and the others are the words of the value. */
+import { isReadable } from '../../base/index.ts';
 import { KEPT_BYTES, RESULTS, type Written } from './history.ts';
 
 const WORDS = /-?[\p{L}\p{N}_]+(?:[.:@+-][\p{L}\p{N}_]+)*/gu;
@@ -8,8 +9,7 @@ const MIN_SERIALS = 4;
 
 /** Undefined for a binary value. A value that was cut can end within a character. */
 export function textOf({ value }: Written): string | undefined {
-  const text = value?.toString() ?? '';
-  return /[\0-\b\ufffd]/.test(value?.length === KEPT_BYTES ? text.slice(0, -3) : text) ? undefined : text;
+  return value === null || isReadable(value, value.length === KEPT_BYTES) ? (value?.toString() ?? '') : undefined;
 }
 
 export type Row = readonly (string | null)[];

@@ -1,4 +1,5 @@
 /** Records and the output of programs, as the report shows them. */
+import { isReadable } from '../../base/index.ts';
 import { describeFinding } from '../../observing/index.ts';
 import { RESULTS, type Written } from '../history/history.ts';
 import { lastLinesOf } from '../service/program.ts';
@@ -9,7 +10,7 @@ const SHOWN_CHARACTERS = 100;
 function quoted(bytes: Buffer, length: number): string {
   const text = bytes.toString();
   const readable = /^\{"[^\n]*$/.test(text) ? text : JSON.stringify(text);
-  const shown = /[\0-\b\ufffd]/.test(text.slice(0, -3)) ? `0x${bytes.toString('hex')}` : readable;
+  const shown = isReadable(bytes, true) ? readable : `0x${bytes.toString('hex')}`;
   return shown.length > length ? `${shown.slice(0, length)}...` : shown;
 }
 

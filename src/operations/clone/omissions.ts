@@ -1,11 +1,11 @@
+import { shortened as firstItems } from '../../base/index.ts';
 import { asValue, isKafkaError, type Client, type KafkaError } from '../../client/index.ts';
 import { ErrorCode, errorName, isRetriable } from '../../wire/index.ts';
 
 /** A list shows this many items. */
 const MAX_ITEMS = 20;
 
-export const shortened = (items: readonly string[]): string[] =>
-  items.length > MAX_ITEMS ? [...items.slice(0, MAX_ITEMS), `and ${items.length - MAX_ITEMS} more`] : [...items];
+export const shortened = (items: readonly string[]): string[] => firstItems(items, MAX_ITEMS);
 
 const DENIED: readonly number[] = [
   ErrorCode.TOPIC_AUTHORIZATION_FAILED,

@@ -1,4 +1,4 @@
-import { isoTime } from '../../base/index.ts';
+import { isoTime, shortened } from '../../base/index.ts';
 import type { RemoteSegment } from '../remote-segments/index.ts';
 import { divergesFrom, expiredSpans } from '../tiered/index.ts';
 import type { SavedRecord } from './cluster-snapshot.ts';
@@ -11,11 +11,10 @@ const MAX_ITEMS = 20;
 const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, each) => all + each, 0);
 
-const shortened = (items: readonly string[]): string[] =>
-  items.length > MAX_ITEMS ? [...items.slice(0, MAX_ITEMS), `and ${items.length - MAX_ITEMS} more`] : [...items];
+const firstItems = (items: readonly string[]): string[] => shortened(items, MAX_ITEMS);
 
 /** Names of groups and users may contain any character. */
-const quoted = (names: readonly string[]): string => shortened(names.map((name) => JSON.stringify(name))).join(', ');
+const quoted = (names: readonly string[]): string => firstItems(names.map((name) => JSON.stringify(name))).join(', ');
 
 const indented = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
 
@@ -40,7 +39,7 @@ export function preview(plan: RestorePlan, brokers: number, now: number): string
       'Beyond their retention, and deleted when the new cluster starts (--keep-records prevents that):',
       expiredRecords(plan, now),
     ),
-    ...section('Earlier snapshots (--snapshot):', shortened(contents.earlierNames.toReversed())),
+    ...section('Earlier snapshots (--snapshot):', firstItems(contents.earlierNames.toReversed())),
   ];
 }
 
@@ -71,7 +70,7 @@ export const expiredRecords = ({ topics }: RestorePlan, now: number): string[] =
 function expiredOfTopic({ name, partitions, configs }: PlannedTopic, now: number): string[] {
   if (configs['cleanup.policy']?.includes('delete') === false) return [];
   const limits = { retentionMs: Number(configs['retention.ms']), retentionBytes: Number(configs['retention.bytes']) };
-  return shortened(
+  return firstItems(
     partitions.flatMap(({ spans, start }, index) => {
       const last = [...expiredSpans(spans, limits, 0, now)].at(-1);
       return last === undefined ? [] : `${name}-${index}: offsets ${start} to ${last.to - 1}`;
@@ -114,9 +113,9 @@ function missingParts(plan: RestorePlan, brokers: number): string[] {
       (part) => `the latest ${part} are not all known, because a partition was unavailable during the snapshot`,
     ),
     ...topics.flatMap(missingOfTopic),
-    ...shortened(otherHistories(plan)),
-    ...shortened(contents.damage.map((reason) => `a segment: ${reason}`)),
-    ...shortened(
+    ...firstItems(otherHistories(plan)),
+    ...firstItems(contents.damage.map((reason) => `a segment: ${reason}`)),
+    ...firstItems(
       groups
         .filter(({ lowered }) => lowered > 0)
         .map(({ id, lowered }) => `group ${quoted([id])}: moved back to the end of ${counted(lowered, 'partition')}`),
@@ -127,7 +126,7 @@ function missingParts(plan: RestorePlan, brokers: number): string[] {
       fewer.length > 0,
       `replicas of ${counted(fewer.length, 'topic')}: the new cluster has ${counted(brokers, 'broker')} (--brokers)`,
     ),
-    ...shortened(leftOut.map(({ name, id }) => `the objects in ${name}-${id}/ are of deleted data; they stay unused`)),
+    ...firstItems(leftOut.map(({ name, id }) => `the objects in ${name}-${id}/ are of deleted data; they stay unused`)),
     ...when(contents.unfinished > 0, `${counted(contents.unfinished, 'incomplete segment')}; the objects stay unused`),
   ];
 }
@@ -174,5 +173,5 @@ function missingOfTopic(topic: PlannedTopic): string[] {
     ].map((line) => `${name}-${index}: ${line}`);
   });
   const guessed = `topic ${name}: its configs, and partitions without uploads; it gets retention.ms=-1`;
-  return [...(isGuessed ? [guessed] : []), ...shortened(lines)];
+  return [...(isGuessed ? [guessed] : []), ...firstItems(lines)];
 }

@@ -1,6 +1,5 @@
 /** Fields of records as columns, and as CSV. */
-import { isUtf8 } from 'node:buffer';
-import { isoTime } from '../../base/index.ts';
+import { isoTime, isText } from '../../base/index.ts';
 import { plainOf } from '../serde/index.ts';
 import { headersNamed, textOf } from './filter/conditions.ts';
 import { FilterError, readPath, valuesAt, type FieldPath } from './filter/field-path.ts';
@@ -48,7 +47,7 @@ export function parseColumns(list: string): Column[] {
 }
 
 const textOrBase64 = (bytes: Buffer | null): string | null =>
-  bytes === null ? null : isUtf8(bytes) && !bytes.includes(0) ? bytes.toString() : `base64:${bytes.toString('base64')}`;
+  bytes === null ? null : isText(bytes) ? bytes.toString() : `base64:${bytes.toString('base64')}`;
 
 const FIRST_COLUMNS: readonly Column[] = [
   { title: 'topic', cell: ({ topic }) => topic },

@@ -9,7 +9,6 @@ export { IdCheck } from './id-check.ts';
 export {
   OutdatedBytesError,
   checkText,
-  isText,
   jsonIn,
   readJsonRecord,
   type JsonRecord,

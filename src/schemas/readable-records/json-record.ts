@@ -1,5 +1,5 @@
 /** Reads the records of `produce --json`. `consume --json` writes them: see record-json.ts. */
-import { isUtf8 } from 'node:buffer';
+import { isText } from '../../base/index.ts';
 import type { ProducerRecord } from '../../client/index.ts';
 import {
   bytesOfBase64,
@@ -242,9 +242,6 @@ function headersOf(headers: unknown, json: () => Buffer): RecordHeader[] {
     return { key: fields['key'], value: plainBytes(fields, 'value', jsonOf) };
   });
 }
-
-/** Zero bytes are valid UTF-8, but here they come from UTF-16 or UTF-32 without a mark. */
-export const isText = (bytes: Buffer): boolean => isUtf8(bytes) && !bytes.includes(0);
 
 export function checkText(bytes: Buffer): void {
   if (!isText(bytes))

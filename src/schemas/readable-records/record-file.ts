@@ -1,6 +1,6 @@
 /** Judges whether JSON is a record of `produce --json` or a value, and what a whole file has. */
 import { isUtf8 } from 'node:buffer';
-import { NOT_TEXT, similarNames } from '../../base/index.ts';
+import { isText, NOT_TEXT, similarNames } from '../../base/index.ts';
 import { isPlainObject, tryExactJson } from '../serde/index.ts';
 import { jsonIn, RECORD_FIELDS } from './json-record.ts';
 import { isBlank, JsonSplitter, type Item } from './json-splitter.ts';
@@ -60,7 +60,7 @@ export async function* itemsOfFile(path: string, file: Buffer): AsyncGenerator<F
     yield some.map(({ bytes, line, json: parsed }) => {
       const { form, json } = judged(bytes, parsed);
       // Valid JSON has no zero byte.
-      if (form === 'text' && (!isUtf8(bytes) || bytes.includes(0))) throw new Error(`line ${line}: ${NOT_TEXT}`);
+      if (form === 'text' && !isText(bytes)) throw new Error(`line ${line}: ${NOT_TEXT}`);
       if (isSplit && form === 'text') refuseInvalid(bytes, line);
       if (first !== undefined && (hasRecords ? form === 'object' || form === 'other JSON' : form === 'record')) {
         const [record, value] = hasRecords ? [first.line, line] : [line, first.line];

@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { inspect, types } from 'node:util';
 import { splitNumber } from 'lossless-json';
-import { similarNames } from '../../base/index.ts';
+import { andMore, similarNames } from '../../base/index.ts';
 import { numberText } from './exact-json.ts';
 
 /** Limits the time and memory that an exponent or a scale can demand. */
@@ -22,7 +22,7 @@ export function choicesFor(wrong: unknown, names: readonly string[]): string {
   if (names.length <= MAX_CHOICES) return names.join(', ');
   const similar = typeof wrong === 'string' ? similarNames(wrong, names).slice(0, MAX_CHOICES) : [];
   const shown = similar.length > 0 ? similar : names.slice(0, MAX_CHOICES);
-  return `${shown.join(', ')} and ${names.length - shown.length} more`;
+  return `${shown.join(', ')} ${andMore(names.length - shown.length)}`;
 }
 
 /** A number if that is exact. */

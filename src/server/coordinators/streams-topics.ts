@@ -1,5 +1,5 @@
 /** The topics of streams groups' topologies. */
-import type { Clock } from '../../base/index.ts';
+import { listed, type Clock } from '../../base/index.ts';
 import { ErrorCode, errorName } from '../../wire/index.ts';
 import type { CreateTopicsRequest } from '../../wire/messages/index.ts';
 import type { TopicCreation } from '../auto-topics.ts';
@@ -73,8 +73,7 @@ export class StreamsTopics {
       return error === undefined ? [] : `${name} (${error.message})`;
     });
     if (errors.length === 0) return undefined;
-    const more = errors.length > NAMED_ERRORS ? ` and ${errors.length - NAMED_ERRORS} more` : '';
-    return `Creation failed: ${errors.slice(0, NAMED_ERRORS).join(', ')}${more}.`;
+    return `Creation failed: ${listed(errors, NAMED_ERRORS)}.`;
   }
 
   async #request(topics: Topics, client: RequestContext, backoffMs: number): Promise<void> {

@@ -1,7 +1,7 @@
 /** What a service is, by its image and its variables. */
 import { splitList, type Properties } from '../../config/index.ts';
 import { LATEST_RELEASE, RELEASES } from '../../server/index.ts';
-import { registryConfigs } from '../../schemas/registry/index.ts';
+import { COMPATIBILITY_LEVELS, registryConfigs } from '../../schemas/registry/index.ts';
 import { refuse } from '../image/index.ts';
 import { ZOOKEEPER } from '../settings/index.ts';
 import { isRedpandaImage, mainTrace } from './programs.ts';
@@ -31,7 +31,6 @@ export const COMPATIBILITY_VARIABLES = [
   'AVRO_COMPATIBILITY_LEVEL',
   'AVRO_COMPATIBILY_LEVEL',
 ].map((name) => HTTP_SERVICES.registry.prefix + name);
-const COMPATIBILITY_LEVEL = /^(NONE|(BACKWARD|FORWARD|FULL)(_TRANSITIVE)?)$/;
 
 function partsOf(image: string): { readonly repository: string; readonly tag: string } {
   const [, repository = '', tag = ''] = /^(.*?)(?::([^:/@]*))?(?:@.*)?$/.exec(image) ?? [];
@@ -114,7 +113,7 @@ export function compatibilityOf({ name, environment }: Service): string | undefi
   const variable = COMPATIBILITY_VARIABLES.find((each) => environment[each]);
   if (variable === undefined) return undefined;
   const level = environment[variable]?.trim().toUpperCase() ?? '';
-  return COMPATIBILITY_LEVEL.test(level)
+  return COMPATIBILITY_LEVELS.some((each) => each === level)
     ? level
     : refuse(`${name}:`, `${variable} is ${level}, which is no compatibility level such as NONE, BACKWARD or FULL`);
 }

@@ -1,5 +1,6 @@
 /** Finds the Kafka of a compose file. */
 import { resolve } from 'node:path';
+import { listed } from '../../base/index.ts';
 import { parseOrigin } from '../../adapters/http/index.ts';
 import { IMITATED_RELEASE, protocolsOf, splitList, type Properties } from '../../config/index.ts';
 import { STANDARD_AUTHORIZER } from '../../security/authorization/index.ts';
@@ -91,8 +92,6 @@ type Notes = Map<string, Set<string>>;
 
 const note = (notes: Notes, { name }: Service, text: string): void =>
   void notes.set(text, (notes.get(text) ?? new Set<string>()).add(name));
-const listed = (all: readonly (string | number)[]): string =>
-  all.slice(0, MAX_LISTED).join(', ') + (all.length > MAX_LISTED ? ` and ${all.length - MAX_LISTED} more` : '');
 const namesOf = (services: readonly Service[]): string => services.map(({ name }) => name).join(', ');
 
 const MAX_LISTED = 20;
@@ -334,7 +333,8 @@ function readCluster(
     const { service, given, configs, redpanda } = node;
     taken.add(service.name);
     const closed = service.ports.map(({ port }) => port).filter((port) => ![0, registryPort, proxyPort].includes(port));
-    const ofPorts = closed.length === 0 ? [] : [`nothing listens on these published ports: ${listed(closed)}`];
+    const ofPorts =
+      closed.length === 0 ? [] : [`nothing listens on these published ports: ${listed(closed, MAX_LISTED)}`];
     for (const text of [...unsetNotes(service), ...node.notes, ...(redpanda?.notes ?? []), ...ofPorts])
       note(notes, service, text);
     const id =
@@ -363,7 +363,7 @@ function readCluster(
       `Taken: ${nodes.map((each, at) => `${each.service.name} (port ${ports(each, at).join(', ')})`).join(', ')} as Apache Kafka ${release}`,
       ...(registryPort === undefined ? [] : [`the schema registry (port ${running.registryPort})`]),
       ...(proxyPort === undefined ? [] : [`the HTTP proxy (port ${proxyPort})`]),
-      ...(topics.length === 0 ? [] : [`the topics ${listed(topics)}`]),
+      ...(topics.length === 0 ? [] : [`the topics ${listed(topics, MAX_LISTED)}`]),
     ].join('; ');
   };
   return {

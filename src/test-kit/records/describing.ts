@@ -1,6 +1,6 @@
 /** The text of failed expectations. */
-import { isUtf8 } from 'node:buffer';
 import { types } from 'node:util';
+import { andMore, isText } from '../../base/index.ts';
 import { isPlainObject, numberText } from '../../schemas/serde/index.ts';
 import type { ReceivedRecord, RecordMatch } from '../api/index.ts';
 import type { Difference } from './comparing.ts';
@@ -26,7 +26,7 @@ function showWhole(value: unknown, showPart: (part: unknown) => string): string 
   if (types.isRegExp(value)) return String(value);
   if (types.isUint8Array(value)) {
     const bytes = Buffer.from(value.subarray(0, 4 * MAX_CHARACTERS));
-    return isUtf8(value) && !bytes.includes(0) ? show(bytes.toString()) : `0x${bytes.toString('hex')}`;
+    return isText(bytes) ? show(bytes.toString()) : `0x${bytes.toString('hex')}`;
   }
   if (typeof value === 'function') return value.name;
   if (isAsymmetric(value)) {
@@ -77,7 +77,7 @@ function describeRecord(record: ReceivedRecord): string {
 /** One line for each of the first records. */
 export function describeRecords<T>(records: readonly T[], convert: (record: T) => ReceivedRecord): string {
   const shown = records.slice(0, 2 * SHOWN_RECORDS).map((record) => describeRecord(convert(record)));
-  return shown.join('') + (records.length > shown.length ? `\n  and ${records.length - shown.length} more` : '');
+  return shown.join('') + (records.length > shown.length ? `\n  ${andMore(records.length - shown.length)}` : '');
 }
 
 /** From 0 to 1: the share of two texts that is neither a common start nor a common end. */

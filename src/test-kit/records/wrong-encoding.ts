@@ -1,6 +1,6 @@
 /** Finds a match that selects nothing only because the topic has another encoding, such as the text `7` for a 4-byte integer. */
-import { isUtf8 } from 'node:buffer';
 import { types } from 'node:util';
+import { isReadable } from '../../base/index.ts';
 import { exactJson, numberText, parseExactJson } from '../../schemas/serde/index.ts';
 import type { Difference } from './comparing.ts';
 import { show } from './describing.ts';
@@ -10,13 +10,9 @@ import { isAsymmetric } from '../../operations/target/index.ts';
 /** The paths of a whole key, value or header. */
 const WHOLE = /^(?:(key|value)(?:Bytes)?$|headers\.)/;
 
-/** Control characters, except white space and the escape of coloured text. */
-const isControl = (byte: number): boolean => byte < 0x09 || (byte > 0x0d && byte < 0x1b);
-const isText = (bytes: Buffer): boolean => isUtf8(bytes) && !bytes.some(isControl);
-
 /** What bytes can stand for, as text: a number of Kafka's serializers, or JSON without its quotes and spaces. */
 function readings(bytes: Buffer): string[] {
-  if (isText(bytes)) return [plainText(bytes.toString())];
+  if (isReadable(bytes)) return [plainText(bytes.toString())];
   if (bytes.length === 2) return [String(bytes.readInt16BE())];
   if (bytes.length === 4) return [bytes.readInt32BE(), bytes.readFloatBE()].map(String);
   return bytes.length === 8 ? [bytes.readBigInt64BE(), bytes.readDoubleBE()].map(String) : [];
@@ -54,7 +50,7 @@ function mismatchOf({ decoded }: ReadRecord, { path, actual, wanted }: Differenc
   if (expected === undefined) return undefined;
   const meant = readings(expected);
   if (readings(stored).some((reading) => meant.includes(reading))) return 'same';
-  return !types.isUint8Array(wanted) && isText(expected) && !isText(stored) ? 'binary' : undefined;
+  return !types.isUint8Array(wanted) && isReadable(expected) && !isReadable(stored) ? 'binary' : undefined;
 }
 
 /** Watches the comparisons of one match. */
@@ -94,7 +90,7 @@ export class WrongEncoding {
   }
 
   #note(path: string, bytes: Buffer | null, isDecoded: boolean): void {
-    if (bytes !== null && bytes.length > 0 && !this.#readable.has(path) && (isDecoded || isText(bytes)))
+    if (bytes !== null && bytes.length > 0 && !this.#readable.has(path) && (isDecoded || isReadable(bytes)))
       this.#readable.add(path);
   }
 }

@@ -1,5 +1,5 @@
 /** What the brokers have seen that can explain a failed wait, each with the line that a test can add. */
-import { counted } from '../../base/index.ts';
+import { counted, listed } from '../../base/index.ts';
 import { byPartition, partitionName, type GroupDescription, type TopicPartition } from '../../client/index.ts';
 import { nameDoubt } from '../../observing/index.ts';
 import { partitionsOfTopic } from '../access/reading.ts';
@@ -36,11 +36,8 @@ const LINES = {
 
 const linesOf = ({ nodes }: Kit): Lines => LINES[nodes.settings.startedBy ?? 'javascript'];
 
-const listed = (names: readonly string[]): string =>
-  names.slice(0, MAX_NAMED).join(', ') + (names.length > MAX_NAMED ? ` and ${names.length - MAX_NAMED} more` : '');
-
 export const listedPartitions = (partitions: readonly TopicPartition[]): string =>
-  listed(partitions.map(partitionName));
+  listed(partitions.map(partitionName), MAX_NAMED);
 
 export const howToCreate = (kit: Kit, names: readonly string[]): string =>
   `Create ${names.length === 1 ? 'it' : 'them'} when the broker starts: ${linesOf(kit).topics(names.map((name) => JSON.stringify(name)).join(', '), names)}`;

@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer';
+import { isReadable } from '../../../base/index.ts';
 import { originOf, reasonOf } from '../../../operations/admin/index.ts';
 import type { Column } from '../../../schemas/readable-records/index.ts';
 import { decodedJson, type Decoded } from '../../../schemas/serde/index.ts';
@@ -11,8 +12,8 @@ const MIN_PRINTABLE_SHARE = 0.75;
 const OF_SCHEMA = { AVRO: 'avro', PROTOBUF: 'protobuf', JSON: 'json-schema' } as const;
 
 /** Numbers in binary form are valid UTF-8, but consist of control characters. */
-const isText = (bytes: Buffer): boolean =>
-  isUtf8(bytes) && !bytes.subarray(0, PREVIEW_LENGTH).some((byte) => byte < 0x09);
+const hasReadableStart = (bytes: Buffer): boolean =>
+  isUtf8(bytes) && isReadable(bytes.subarray(0, PREVIEW_LENGTH), true);
 
 /** Such as Latin-1, or the fields of FIX with their separators. Most bytes at its start are printable ASCII. */
 function isMostlyText(bytes: Buffer): boolean {
@@ -38,7 +39,7 @@ const startOf = (text: string): string => Buffer.from(text.slice(0, PREVIEW_LENG
 function previewOf(bytes: Buffer | null, decoded: Decoded | undefined): Preview | null {
   if (bytes === null) return null;
   if (decoded !== undefined) return { format: OF_SCHEMA[decoded.type], text: startOf(decodedJson(decoded)) };
-  if (!isText(bytes) && !isMostlyText(bytes))
+  if (!hasReadableStart(bytes) && !isMostlyText(bytes))
     return {
       format: 'binary',
       text: bytes.toString('hex', 0, PREVIEW_HEX_BYTES).replace(/..(?!$)/g, '$& '),
@@ -65,7 +66,7 @@ function contentOf(bytes: Buffer | null, decoded?: Decoded): Content | null {
     const { type, schemaId, message } = decoded;
     return { format: OF_SCHEMA[type], base64, text: decodedJson(decoded), schemaId, ...(message && { message }) };
   }
-  if (!isText(bytes))
+  if (!hasReadableStart(bytes))
     return { format: isMostlyText(bytes) ? 'text' : 'binary', base64, text: null, ...integerOf(bytes) };
   const text = bytes.toString();
   return { format: formatOfText(text), base64, text, ...integerOf(bytes) };

@@ -1,6 +1,6 @@
 /** Reads contents files, and checks the form of contents. */
 import { dirname, resolve } from 'node:path';
-import { decodeTextFile } from '../../../base/index.ts';
+import { decodeTextFile, shortened } from '../../../base/index.ts';
 import { checkedTime, isPlainObject, parseExactJson, parseJsonWith } from '../../../schemas/serde/index.ts';
 import {
   anyObject,
@@ -107,8 +107,7 @@ const mistakesOf = (contents: unknown): Mistake[] =>
 
 /** Throws the mistakes. Replaces the parts that are null by empty ones. */
 function checked(contents: Contents, mistakes: readonly string[]): Contents {
-  const more = mistakes.length > MAX_MISTAKES ? [`and ${mistakes.length - MAX_MISTAKES} more`] : [];
-  if (mistakes.length > 0) throw new Error([...mistakes.slice(0, MAX_MISTAKES), ...more].join('\n'));
+  if (mistakes.length > 0) throw new Error(shortened(mistakes, MAX_MISTAKES).join('\n'));
   const empty = (name: string): object => (['topics', 'acls', 'quotas'].includes(name) ? [] : {});
   return Object.fromEntries(Object.entries(contents).map(([name, part]) => [name, part === null ? empty(name) : part]));
 }

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { COMPATIBILITY_LEVELS } from '../../../../schemas/registry/compatibility-levels.ts';
 import type { SchemaVersion } from '../../api.ts';
 import { call, failureOf, SLOW_MS, useAllowed, useCall } from '../calls.ts';
 import { counted } from '../format.ts';
@@ -15,7 +16,6 @@ import { textOf } from './field-places.ts';
 import { Difference, Refusal, refusalOf, type Refused } from './schema-difference.tsx';
 
 const TYPES: Readonly<Record<string, string>> = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' };
-const LEVELS = ['BACKWARD', 'BACKWARD_TRANSITIVE', 'FORWARD', 'FORWARD_TRANSITIVE', 'FULL', 'FULL_TRANSITIVE', 'NONE'];
 
 const openRegister = (latest?: SchemaVersion): void =>
   openDialog(latest ? 'New version' : 'New subject', <Register latest={latest} />, 'wide');
@@ -124,7 +124,7 @@ const openCompatibility = (subject: string, current: string): void =>
       <Field
         label="Level"
         name="level"
-        choices={LEVELS}
+        choices={COMPATIBILITY_LEVELS}
         initial={current}
         hint="The registry refuses new versions that break this rule."
       />
