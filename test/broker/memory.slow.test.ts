@@ -71,7 +71,7 @@ function consoleCalls(name: string): { readonly [Name in keyof Calls]: Calls[Nam
     planConfig: { type: 'topic', name, config: 'retention.ms', value: '9000000' },
     produce: { ...topic, partition: 0, key: content, value: content, headers: [] },
     ...{ records: { ...topic, order: 'newest', limit: 10 }, record: place, exportRecords: topic },
-    ...{ planResend: { ...topic, to: name }, resend: { ...topic, to: name }, samples: topic },
+    ...{ planSendBack: { ...topic, to: name }, sendBack: { ...topic, to: name }, samples: topic },
     ...{ planReset: { ...group, ...topic, to: 'earliest' }, importStep: { importId: name }, confirm: { planId: name } },
     ...{ groups: {}, groupsGap: {}, group, diagnosis: group, rebalances: group },
     ...{ planSkip: { ...group, ...place }, planDeleteGroup: group, planEmptyTopic: topic, planDeleteTopic: topic },

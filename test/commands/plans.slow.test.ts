@@ -168,7 +168,7 @@ test('groups skip copies a record and passes it once, and topics send-back retur
   expect((await run('topics send-back orders.DLT --execute')).out).toContain('Sent 1 record back.');
   expect((await run('topics send-back orders.DLT --execute')).out).toMatch(/sent back before.*Sent 0 records/s);
   const { call } = callsTo(await own.openConsole());
-  expect(await call('planResend', { topic: 'orders.DLT' })).toMatchObject({ sent: [] });
+  expect(await call('planSendBack', { topic: 'orders.DLT' })).toMatchObject({ sent: [] });
   expect(await json('groups skip billing --no-copy --execute')).toMatchObject({ offset: 2 });
   expect((await run('consume orders orders.DLT')).out.trim().split('\n').sort()).toEqual([
     'fine',

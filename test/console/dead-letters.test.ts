@@ -33,12 +33,12 @@ test('dead letters go back to their partitions without the headers of the failur
     { value: 'a', headers: { '__connect.errors.topic': 'typo' } },
     { value: 'b' },
   ]);
-  const plan = await call('planResend', { topic: 'dead' });
+  const plan = await call('planSendBack', { topic: 'dead' });
   expect(plan.sent).toEqual([['orders', 3]]);
   expect(plan.skipped.map(([reason]) => reason).join()).toMatch(/original is deleted.*typo.*no header names/);
   expect(await own.records('orders')).toHaveLength(1);
   await own.produce('dead', { value: 'later', headers: { '__connect.errors.topic': 'orders' } });
-  expect(await call('resend', { topic: 'dead', rest: plan.ranges })).toMatchObject({ sent: plan.sent });
+  expect(await call('sendBack', { topic: 'dead', rest: plan.ranges })).toMatchObject({ sent: plan.sent });
   const { out } = await commandsFor(own.bootstrapServers).run('consume orders --format %p,%v,%h\\n');
   expect(out.trim().split('\n').sort()).toEqual([
     '0,shared,trace=1',
@@ -46,40 +46,40 @@ test('dead letters go back to their partitions without the headers of the failur
     '1,connect,',
     '1,spring,trace=2',
   ]);
-  expect(await call('planResend', { topic: 'dead', places: [{ partition: 0, offset: 1 }], again: true })).toMatchObject(
-    {
-      sent: [['orders', 1]],
-      skipped: [],
-    },
-  );
+  expect(
+    await call('planSendBack', { topic: 'dead', places: [{ partition: 0, offset: 1 }], again: true }),
+  ).toMatchObject({
+    sent: [['orders', 1]],
+    skipped: [],
+  });
 });
 
 test('no console sends a dead letter back twice unless it is asked to, also at the same moment', async () => {
   const { own, call, change } = await started({ topics: ['orders', 'dead'] });
   await own.produce('dead', ['a', 'b', 'c'].map(letter));
   const selected = { topic: 'dead', places: [{ partition: 0, offset: 1 }] };
-  await Promise.all([call('resend', selected), call('resend', selected)]);
+  await Promise.all([call('sendBack', selected), call('sendBack', selected)]);
   const other = await consoleFor(own.bootstrapServers);
   const expected = { sent: [['orders', 2]], repeats: [['sent back before', 1]] };
-  expect(await other.call('planResend', { topic: 'dead' })).toMatchObject(expected);
-  expect(await other.call('resend', { topic: 'dead' })).toMatchObject(expected);
+  expect(await other.call('planSendBack', { topic: 'dead' })).toMatchObject(expected);
+  expect(await other.call('sendBack', { topic: 'dead' })).toMatchObject(expected);
   expect(await own.records('orders')).toHaveLength(3);
-  expect(await call('resend', { ...selected, again: true })).toMatchObject({ sent: [['orders', 1]] });
+  expect(await call('sendBack', { ...selected, again: true })).toMatchObject({ sent: [['orders', 1]] });
   await change('planDeleteTopic', { topic: 'dead' });
   await call('createTopic', { topic: 'dead', configs: {} });
   await own.produce('dead', letter('new'));
-  expect(await call('planResend', { topic: 'dead' })).toMatchObject({ sent: [['orders', 1]], repeats: [] });
+  expect(await call('planSendBack', { topic: 'dead' })).toMatchObject({ sent: [['orders', 1]], repeats: [] });
 });
 
 test('after a failure, the preview tells the delivered dead letters from the doubtful ones', async () => {
   const own = await broker({ topics: ['dead', 'orders'] });
   const { call } = await consoleFor(own.bootstrapServers);
   await own.produce('dead', letter('a'));
-  await call('resend', { topic: 'dead' });
+  await call('sendBack', { topic: 'dead' });
   await own.produce('dead', letter('b'));
   own.addFault({ api: 'Produce', topic: 'orders', error: 'TOPIC_AUTHORIZATION_FAILED' });
-  expect((await call('resend', { topic: 'dead' })).failure).toContain('1 more record got no confirmation');
-  expect(await call('planResend', { topic: 'dead' })).toMatchObject({
+  expect((await call('sendBack', { topic: 'dead' })).failure).toContain('1 more record got no confirmation');
+  expect(await call('planSendBack', { topic: 'dead' })).toMatchObject({
     sent: [],
     repeats: [
       ['sent back before', 1],
@@ -97,11 +97,11 @@ test('a user without rights on the notes sends dead letters only after a confirm
   });
   await own.produce('dead', letter('a'));
   const { call } = await signedIn(await own.openConsole(), 'operator', 'word');
-  expect(await call('resend', { topic: 'dead' })).toMatchObject({
+  expect(await call('sendBack', { topic: 'dead' })).toMatchObject({
     sent: [],
     repeats: [[expect.stringMatching(/is unknown.*_ottla_sent_back/), 1]],
   });
-  expect(await call('resend', { topic: 'dead', again: true })).toMatchObject({ sent: [['orders', 1]] });
+  expect(await call('sendBack', { topic: 'dead', again: true })).toMatchObject({ sent: [['orders', 1]] });
 });
 
 test('dead letters of Kafka Streams and Quarkus go back, others go to a chosen topic, and the list has their reasons', async () => {
@@ -121,10 +121,10 @@ test('dead letters of Kafka Streams and Quarkus go back, others go to a chosen t
   ]);
   const { rows } = await call('records', { topic: 'dead', order: 'oldest', limit: 10 });
   expect(rows.map(({ reason }) => reason)).toEqual(['IllegalStateException: no stock', 'refused', 'timeout']);
-  expect((await call('planResend', { topic: 'dead', to: 'typo' })).skipped).toEqual([
+  expect((await call('planSendBack', { topic: 'dead', to: 'typo' })).skipped).toEqual([
     [expect.stringContaining('typo'), 1],
   ]);
-  await call('resend', { topic: 'dead', to: 'retries' });
+  await call('sendBack', { topic: 'dead', to: 'retries' });
   const { run } = commandsFor(own.bootstrapServers);
   expect((await run('consume orders --format %v,%h;')).out).toBe('streams,;quarkus,trace=1;');
   expect((await run('consume retries')).out).toBe('own\n');
@@ -150,5 +150,5 @@ test('a skip copies the skipped records first, and moves no offset if the copy f
   await expect(change('planSkip', { ...skip, copyTo: '' })).rejects.toThrow('no uncommitted record');
   expect(await own.records('orders.DLT')).toHaveLength(2);
   expect(await call('group', { group: 'billing' })).toMatchObject({ partitions: [{ offset: 3, lag: 1 }] });
-  expect(await call('planResend', { topic: 'orders.DLT' })).toMatchObject({ sent: [['orders', 2]] });
+  expect(await call('planSendBack', { topic: 'orders.DLT' })).toMatchObject({ sent: [['orders', 2]] });
 });

@@ -101,14 +101,14 @@ test('Send back tells a letter from an earlier one at its offset', async () => {
   await next.stop();
   await cluster.produce('dead', letter);
   const { rows: places } = await call('records', { ...QUERY, topic: 'dead' });
-  expect(await call('resend', { topic: 'dead', places })).toMatchObject({ sent: [['orders', 1]] });
+  expect(await call('sendBack', { topic: 'dead', places })).toMatchObject({ sent: [['orders', 1]] });
   await former.stop();
   await next.restart();
   await electUncleanly(next, 'dead');
   await former.restart();
   await cluster.produce('dead', letter);
-  expect(await call('planResend', { topic: 'dead' })).toMatchObject({ sent: [['orders', 1]], repeats: [] });
-  const { skipped } = await call('planResend', { topic: 'dead', places });
+  expect(await call('planSendBack', { topic: 'dead' })).toMatchObject({ sent: [['orders', 1]], repeats: [] });
+  const { skipped } = await call('planSendBack', { topic: 'dead', places });
   expect(skipped).toEqual([['another record has replaced the selected one', 1]]);
 });
 

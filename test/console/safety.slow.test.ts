@@ -134,7 +134,7 @@ test('a search finds each record by its bytes or its decoded value, among many t
 test('a read-only console refuses every change before it looks at the input', async () => {
   const own = await broker({ records: { orders: ['a'] } });
   const { call, post } = await consoleFor(own.bootstrapServers, { isReadOnly: true });
-  const changes = `createTopic growTopic confirm produce importRecords importStep resend
+  const changes = `createTopic growTopic confirm produce importRecords importStep sendBack
     registerSchema setCompatibility setUser deleteUser createAcls deleteAcl setQuota startMoves stopMoves removeThrottle checkConnector
     saveConnector controlConnector setConnectorOffsets deleteConnector addFault removeFault advanceClock`;
   for (const name of changes.split(/\s+/))

@@ -80,14 +80,14 @@ function misused(message: string): never {
   throw new UnusableConfigError([{ name: 'restore', message }]);
 }
 
-interface Target {
+interface RestoredFolder {
   readonly folder: string;
   /** Of a single node. */
   readonly nodeId: number;
 }
 
 /** The folder and the node id that `ottla start` uses with the same options. */
-function chooseTarget({ dataDir }: RestoreOptions, given: Properties): Target {
+function chooseTarget({ dataDir }: RestoreOptions, given: Properties): RestoredFolder {
   const configured = (given.get('log.dirs') ?? given.get('log.dir') ?? DEFAULT_DATA_DIR).split(',');
   const folder = dataDir ?? configured[0]?.trim() ?? '';
   if (folder === '') misused('--data-dir is empty: name a folder');
@@ -98,7 +98,7 @@ function chooseTarget({ dataDir }: RestoreOptions, given: Properties): Target {
   return { folder, nodeId: Number(nodeId) };
 }
 
-async function restore(remote: RemoteSegments, options: RestoreOptions, target: Target): Promise<void> {
+async function restore(remote: RemoteSegments, options: RestoreOptions, target: RestoredFolder): Promise<void> {
   const { store } = remote;
   const { brokers, readOnly, execute } = options;
   if (execute === true) refuseUsedFolder(target.folder);
@@ -164,14 +164,17 @@ function refuseUsedFolder(folder: string): void {
   if (contentOf(folder).length > 0) throw new RestoreError(`${folder} is not empty: choose another --data-dir`);
 }
 
-function nodesOf(target: Target, brokers: number | undefined): Pick<RestoreTarget, 'brokers' | 'controller'> {
+function nodesOf(target: RestoredFolder, brokers: number | undefined): Pick<RestoreTarget, 'brokers' | 'controller'> {
   if (brokers === undefined) return { brokers: [target], controller: target };
   const folders = clusterFolders(fs, target.folder, brokers);
   return { brokers: folders.brokers, controller: { nodeId: CONTROLLER_ID, folder: folders.controller } };
 }
 
 /** Without the values of `--config`, which may be secret. */
-function startCommandLine({ brokers, remoteStorage, properties, dataDir }: RestoreOptions, { folder }: Target): string {
+function startCommandLine(
+  { brokers, remoteStorage, properties, dataDir }: RestoreOptions,
+  { folder }: RestoredFolder,
+): string {
   const flags = {
     '--data-dir': dataDir ?? (properties === undefined ? folder : undefined),
     '--brokers': brokers?.toString(),

@@ -17,7 +17,7 @@ import type { Connect } from '../../adapters/network/index.ts';
 import { httpTransport, RegistryClient, registryTls } from '../../schemas/serde/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { Refusal } from './refusal.ts';
-import type { Identity, Target } from './target.ts';
+import type { Identity, ServedCluster } from './target.ts';
 
 const ENVIRONMENT: ClientEnvironment = {
   fs: diskFileSystem,
@@ -40,7 +40,7 @@ const certificateRefusal = ({ tool }: Identity, by: string): Refusal =>
 
 /** Rejects with a Refusal if the cluster does not accept the password or the token. Resolves to the user, if it is known. */
 export async function checkCredentials(
-  target: Target,
+  target: ServedCluster,
   identity: Identity,
   timeoutMs: number,
 ): Promise<string | undefined> {
@@ -71,7 +71,7 @@ export async function checkCredentials(
 }
 
 /** Brokers in this process trust `identity.user`, so its credentials must have passed `checkCredentials`. */
-export function transportOf(target: Target, identity: Identity): Transport {
+export function transportOf(target: ServedCluster, identity: Identity): Transport {
   const { properties, local, children } = target;
   const principal = identity.user === undefined ? ANONYMOUS : { type: 'User', name: identity.user };
   if (hasCertificate(identity) && children !== undefined) return inProcessTransport(children, principal);
@@ -95,7 +95,7 @@ export function transportOf(target: Target, identity: Identity): Transport {
 }
 
 /** A user may have a password for only one of the mechanisms, so a connection tries each, beginning with the last good one. */
-function connectAs({ properties, mechanisms }: Target, { user, password, token }: Identity): Connect {
+function connectAs({ properties, mechanisms }: ServedCluster, { user, password, token }: Identity): Connect {
   const candidates: Properties[] =
     user === undefined || password === undefined || mechanisms === undefined
       ? [properties]
@@ -122,7 +122,7 @@ function connectAs({ properties, mechanisms }: Target, { user, password, token }
 }
 
 /** Rejects with a Refusal, as its requests do if the registry cannot be reached. */
-export async function registryOf({ registry, properties }: Target, identity: Identity): Promise<RegistryClient> {
+export async function registryOf({ registry, properties }: ServedCluster, identity: Identity): Promise<RegistryClient> {
   if (registry === undefined) throw new Refusal('off', 'the cluster runs without a schema registry');
   if (hasCertificate(identity) && registry.url.startsWith('https:'))
     throw certificateRefusal(identity, 'the schema registry');

@@ -4,7 +4,7 @@ import type { Properties } from '../../config/index.ts';
 import type { HttpSecurity } from '../../adapters/http/index.ts';
 
 /** The cluster behind the console or the HTTP proxy. */
-export interface Target {
+export interface ServedCluster {
   /** Client properties. The user's name and password are added to them. */
   readonly properties: Properties;
   /** The SASL mechanisms with which users sign in; undefined if the properties suffice. */
@@ -44,5 +44,5 @@ export interface Identity {
   readonly address: string;
 }
 
-export const takesSecrets = ({ mechanisms, allowsPlainPasswords }: Target): boolean =>
+export const takesSecrets = ({ mechanisms, allowsPlainPasswords }: ServedCluster): boolean =>
   mechanisms !== undefined && allowsPlainPasswords !== true;

@@ -34,8 +34,8 @@ import type {
   RecordQuery,
   RecordRow,
   RecordStep,
-  ResendQuery,
-  Resending,
+  SendBackQuery,
+  SentBack,
 } from './api-types/records.ts';
 import type { NewSchema, SchemaVersion, SubjectRow } from './api-types/schemas.ts';
 import type { Status } from './api-types/session.ts';
@@ -116,8 +116,8 @@ export interface Calls extends PlanCalls {
     RecordQuery & { readonly format?: 'json' | 'csv' },
     RecordStep & { readonly text: string; readonly count: number }
   >;
-  planResend: Call<ResendQuery, Resending>;
-  resend: Call<ResendQuery, Resending>;
+  planSendBack: Call<SendBackQuery, SentBack>;
+  sendBack: Call<SendBackQuery, SentBack>;
   /** A second call with the same `changeId` gets the result of the first. */
   produce: Call<NewRecord & { readonly changeId?: string | undefined }, RecordPlace>;
   /** Sends the next records of a file that `importRecords` has checked. */

@@ -1,5 +1,5 @@
 import type { BrokerActivity } from '../../broker/index.ts';
-import type { Target } from '../caller/index.ts';
+import type { ServedCluster } from '../caller/index.ts';
 import type { ControlState, FindingRow } from './api.ts';
 
 /** The requests, faults and clock of a test broker. The methods throw errors whose messages are meant for the user. */
@@ -20,7 +20,7 @@ export interface ConsoleControl {
 }
 
 /** The cluster that a console shows. */
-export interface ConsoleTarget extends Target {
+export interface ConsoleTarget extends ServedCluster {
   readonly activity?: () => Promise<readonly BrokerActivity[]>;
   readonly control?: ConsoleControl | undefined;
   readonly isReadOnly?: boolean | undefined;

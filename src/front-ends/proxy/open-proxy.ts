@@ -1,6 +1,6 @@
 import { systemClock, type Clock, type Logger } from '../../base/index.ts';
 import { formatUrl, HttpListener, type HttpAddress, type HttpSecurity } from '../../adapters/http/index.ts';
-import { takesSecrets, type Target } from '../caller/index.ts';
+import { takesSecrets, type ServedCluster } from '../caller/index.ts';
 import type { ProxyApp } from './server/proxy-app.ts';
 
 /** Each consumer instance can have one, and producers need some more. */
@@ -14,7 +14,7 @@ export interface ProxyOptions extends HttpAddress {
   /** The TLS handshake; undefined for plain HTTP. */
   readonly secure?: HttpSecurity['secure'];
   /** Called for the first connection. Its properties must have no credentials. */
-  readonly target: () => Target;
+  readonly target: () => ServedCluster;
   readonly logger: Logger;
   /** For the lifetimes of sign-ins and consumer instances. */
   readonly clock: Clock;

@@ -1,7 +1,7 @@
 /** `--input`: the records that the hunt sends itself. */
 import { basename } from 'node:path';
 import { messageOf, printable, systemClock } from '../../base/index.ts';
-import { appendRecords, ensureTopic, type RecordToAppend, type Target } from '../../operations/target/index.ts';
+import { appendRecords, ensureTopic, type RecordToAppend, type ClusterAccess } from '../../operations/target/index.ts';
 import { fill, readAllContents, recordsOf } from '../../operations/contents/index.ts';
 
 const MAX_STEPS = 30;
@@ -15,7 +15,7 @@ export type Input = readonly (readonly [topic: string, records: readonly RecordT
  * Creates the topics and schemas of the files, and returns their records.
  * @param files `topic=path`, or the path of a contents file
  */
-export async function prepareInput(target: Target, files: readonly string[]): Promise<Input> {
+export async function prepareInput(target: ClusterAccess, files: readonly string[]): Promise<Input> {
   const all: Input[number][] = [];
   for (const file of files) {
     const [, topic, path] = /^([\w.-]+)=(.+)$/s.exec(file) ?? [];
@@ -37,7 +37,7 @@ export function warnOnce(text: string): void {
   warnings.add(text);
 }
 
-async function fromContents(target: Target, path: string): Promise<Input> {
+async function fromContents(target: ClusterAccess, path: string): Promise<Input> {
   let all;
   try {
     all = await readAllContents([path]);
@@ -57,7 +57,11 @@ async function fromContents(target: Target, path: string): Promise<Input> {
   return input;
 }
 
-async function ofTopic(target: Target, topic: string, given: Parameters<typeof recordsOf>[2]): Promise<Input[number]> {
+async function ofTopic(
+  target: ClusterAccess,
+  topic: string,
+  given: Parameters<typeof recordsOf>[2],
+): Promise<Input[number]> {
   await ensureTopic(target, topic);
   return [topic, await recordsOf(target, topic, given, warnOnce)];
 }
@@ -85,7 +89,7 @@ export interface Feed {
 }
 
 /** Sends the records in steps, so that faults fall between them. No fault affects these requests. */
-export async function sendInput(target: Target, input: Input, feed: Feed): Promise<void> {
+export async function sendInput(target: ClusterAccess, input: Input, feed: Feed): Promise<void> {
   const { steps } = feed;
   for (let step = 0; step < steps && (await feed.due(step)); step++)
     for (const [topic, records] of input) {

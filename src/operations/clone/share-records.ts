@@ -4,7 +4,7 @@ import { consumerOffsetsLog, shareGroupStateLog } from '../../wire/messages/logs
 import type { RecordInput } from '../../wire/records/index.ts';
 import type { Group } from './source/groups.ts';
 
-interface Target {
+interface ShareStateLayout {
   /** Of each of the two internal topics. */
   readonly partitions: number;
   readonly idOf: (topic: string) => string;
@@ -14,7 +14,7 @@ interface Target {
 type Placed = readonly [partition: number, record: RecordInput];
 
 /** The record of `__consumer_offsets` that lists the partitions of the group. */
-export function shareGroupRecord({ id: groupId, offsets }: Group, { partitions, idOf, now }: Target): Placed {
+export function shareGroupRecord({ id: groupId, offsets }: Group, { partitions, idOf, now }: ShareStateLayout): Placed {
   const initializedTopics = [...Map.groupBy(offsets, ({ topic }) => topic)].map(([topicName, all]) => ({
     topicId: idOf(topicName),
     topicName,
@@ -31,7 +31,10 @@ export function shareGroupRecord({ id: groupId, offsets }: Group, { partitions, 
 }
 
 /** The records of `__share_group_state`. */
-export function* shareStateRecords(groups: readonly Group[], { partitions, idOf, now }: Target): Generator<Placed> {
+export function* shareStateRecords(
+  groups: readonly Group[],
+  { partitions, idOf, now }: ShareStateLayout,
+): Generator<Placed> {
   for (const { id: groupId, offsets } of groups)
     for (const { topic, partition, offset: startOffset } of offsets) {
       const key = { groupId, topicId: idOf(topic), partition };

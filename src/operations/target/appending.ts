@@ -1,7 +1,7 @@
 import { missingPartition, Producer } from '../../client/index.ts';
 import type { RecordInput } from '../../wire/records/index.ts';
 import type { ProducedRecord } from './api/index.ts';
-import type { Target } from './target.ts';
+import type { ClusterAccess } from './target.ts';
 import { ensureTopic } from './topics.ts';
 
 export interface RecordToAppend extends RecordInput {
@@ -14,7 +14,7 @@ export interface RecordToAppend extends RecordInput {
  * @param sourceOf says where the record with this index comes from, for an error
  */
 export async function appendRecords(
-  target: Target,
+  target: ClusterAccess,
   topic: string,
   records: readonly RecordToAppend[],
   sourceOf?: (at: number) => string,

@@ -19,7 +19,7 @@ export {
 } from './record-input.ts';
 export { hasRegistry, NO_REGISTRY, registryOf } from './registry-access.ts';
 export { brokerBehind, inTime, settle, spreadMetadata } from './settling.ts';
-export { helperClient, type Target } from './target.ts';
+export { helperClient, type ClusterAccess } from './target.ts';
 export { refuseUnencoded, unencodedParts } from './unencoded.ts';
 export { createMissingTopics, createTopics, ensureTopic, TOPIC_PROPERTIES } from './topics.ts';
 export { decodedProperties, recordBytes, recordProperties, recordSchema } from './record-schema.ts';

@@ -2,7 +2,7 @@ import { types } from 'node:util';
 import { nextTurn, systemClock } from '../../base/index.ts';
 import { exactJson, Serde, withoutOutdatedIds, type Encoder } from '../../schemas/serde/index.ts';
 import type { RecordToAppend } from './appending.ts';
-import type { Target } from './target.ts';
+import type { ClusterAccess } from './target.ts';
 import type { RecordProperties, RecordSchema, RecordToProduce } from './api/index.ts';
 import { check, closedObject, whole } from '../../input/index.ts';
 import {
@@ -32,7 +32,7 @@ const RECORDS_PER_TURN = 1_000;
  * @param nameOf names the record with a number, from 1
  */
 export async function encodeRecords(
-  target: Target,
+  target: ClusterAccess,
   topic: string,
   records: readonly RecordToProduce[],
   nameOf?: (place: number) => string,
@@ -60,7 +60,7 @@ export async function encodeRecords(
 }
 
 /** Asks the registry once for each schema. */
-function encoders(target: Target, topic: string): (schema: RecordSchema, side: Side) => Promise<Encoder> {
+function encoders(target: ClusterAccess, topic: string): (schema: RecordSchema, side: Side) => Promise<Encoder> {
   const known = new Map<string, Promise<Encoder>>();
   return (schema, side) => {
     const choice = schemaChoice(schema, topic, side);

@@ -1,5 +1,5 @@
 import { sleep, systemClock, within } from '../../base/index.ts';
-import type { Target } from './target.ts';
+import type { ClusterAccess } from './target.ts';
 
 /** Far above the milliseconds that nodes in one process need, ms. */
 const TIMEOUT_MS = 30_000;
@@ -23,13 +23,13 @@ export async function inTime(work: Promise<void>, problem: string): Promise<void
 }
 
 /** Resolves when the available brokers know what the controller knows now. */
-export function spreadMetadata(target: Target): Promise<void> {
+export function spreadMetadata(target: ClusterAccess): Promise<void> {
   const { offset } = target.image().position;
   return settle(() => brokerBehind(target, offset));
 }
 
 /** Names an available broker whose metadata end before this offset. */
-export function brokerBehind(target: Target, offset: number): string | undefined {
+export function brokerBehind(target: ClusterAccess, offset: number): string | undefined {
   const late = target.brokers().find((broker) => broker.image().position.offset < offset);
   return late && `broker ${late.nodeId} has old metadata`;
 }

@@ -7,7 +7,7 @@ import type { MetadataImage, Topic } from '../../metadata/index.ts';
 const TIMEOUT_MS = 20_000;
 
 /** The broker or cluster that gets contents. */
-export interface Target {
+export interface ClusterAccess {
   /** Has all rights. */
   readonly client: Client;
   readonly clock: Pick<Clock, 'now'>;

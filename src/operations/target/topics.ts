@@ -4,7 +4,7 @@ import { ErrorCode } from '../../wire/index.ts';
 import type { TopicToCreate } from './api/index.ts';
 import { anyObject, check, closedObject, number, propertiesOf, text } from '../../input/index.ts';
 import { spreadMetadata } from './settling.ts';
-import type { Target } from './target.ts';
+import type { ClusterAccess } from './target.ts';
 
 /** The pauses grow, because each attempt is a line in the audit log. */
 const FIRST_PAUSE_MS = 100;
@@ -14,7 +14,7 @@ export const TOPIC_PROPERTIES = { name: text, partitions: number, config: anyObj
 const TOPIC = closedObject({}, TOPIC_PROPERTIES, { allows: 'unlike' });
 
 /** Resolves when all available brokers know the topics. */
-export async function createTopics(target: Target, topics: readonly TopicToCreate[]): Promise<void> {
+export async function createTopics(target: ClusterAccess, topics: readonly TopicToCreate[]): Promise<void> {
   const wanted = topics.map(newTopic);
   await target.ready();
   const problems = (await create(target.client, wanted)).flatMap(({ error }) => error?.message ?? []);
@@ -27,7 +27,7 @@ export async function createTopics(target: Target, topics: readonly TopicToCreat
  * @param onWait called once for each topic that waits
  */
 export async function createMissingTopics(
-  target: Target,
+  target: ClusterAccess,
   topics: readonly NewTopic[],
   onRefused: (error: Error, name: string) => void,
   waitMs = 0,
@@ -50,7 +50,7 @@ export async function createMissingTopics(
   }
 }
 
-export async function ensureTopic(target: Target, name: string): Promise<void> {
+export async function ensureTopic(target: ClusterAccess, name: string): Promise<void> {
   await createMissingTopics(target, [{ name }], (error) => {
     throw error;
   });

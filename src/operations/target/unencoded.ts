@@ -2,7 +2,7 @@ import { systemClock, within } from '../../base/index.ts';
 import { SCHEMAS_TOPIC } from '../../schemas/registry/index.ts';
 import { isPlainObject, type Part } from '../../schemas/serde/index.ts';
 import { needsSchema } from '../../schemas/readable-records/index.ts';
-import type { Target } from './target.ts';
+import type { ClusterAccess } from './target.ts';
 import { hasRegistry, registryOf } from './registry-access.ts';
 
 /** The check must not hold up a test whose registry is down, ms. */
@@ -11,7 +11,7 @@ const LOOKUP_MS = 2_000;
 const OPTIONS = { key: 'keySchema', value: 'schema' } as const;
 
 /** Rejects if one of the parts would be stored as plain JSON although its subject has a schema. */
-export async function refuseUnencoded(target: Target, topic: string, parts: readonly Part[]): Promise<void> {
+export async function refuseUnencoded(target: ClusterAccess, topic: string, parts: readonly Part[]): Promise<void> {
   for (const part of parts) {
     if (target.image().topics.byName(SCHEMAS_TOPIC) === undefined) return;
     // A registry without a running broker throws.

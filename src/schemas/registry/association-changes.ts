@@ -14,7 +14,7 @@ import type { Association } from './records.ts';
 import { registerNew, type Registered, type RegistrationContext } from './registration.ts';
 import { errors, RegistryError } from './registry-error.ts';
 import type { RegistryState } from './state.ts';
-import type { RegistryStore, Step } from './store.ts';
+import type { RegistryStore, StoreChange } from './store.ts';
 
 export type AssociationOperation =
   | { readonly kind: 'associate'; readonly request: AssociationRequest; readonly isCreate: boolean }
@@ -92,7 +92,11 @@ export class AssociationChanges {
     });
   }
 
-  async #associate(step: Step, request: AssociationRequest, options: AssociationOptions): Promise<AssociationResult> {
+  async #associate(
+    step: StoreChange,
+    request: AssociationRequest,
+    options: AssociationOptions,
+  ): Promise<AssociationResult> {
     const { associations: _associations, ...resource } = request;
     const planned = await step(async (state) => ({
       records: [],
@@ -123,7 +127,7 @@ export class AssociationChanges {
 
   /** Returns the number of associations found. */
   async #dissociate(
-    step: Step,
+    step: StoreChange,
     resourceId: string,
     filter: AssociationFilter,
     { cascades, dryRun, demand }: RemovalOptions,

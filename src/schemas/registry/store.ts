@@ -28,7 +28,7 @@ export interface RegistryStoreOptions {
 }
 
 type Decide<T> = (state: RegistryState) => Change<T> | Promise<Change<T>>;
-export type Step = <T>(decide: Decide<T>) => Promise<T>;
+export type StoreChange = <T>(decide: Decide<T>) => Promise<T>;
 
 export class RegistryStore {
   readonly #options: RegistryStoreOptions;
@@ -83,7 +83,7 @@ export class RegistryStore {
   }
 
   /** Makes several changes, each on the state after the previous one. No other change can come between them. */
-  steps<T>(run: (step: Step) => Promise<T>): Promise<T> {
+  steps<T>(run: (step: StoreChange) => Promise<T>): Promise<T> {
     return this.#changes.run(() => run((decide) => this.#step(decide)));
   }
 

@@ -1,13 +1,13 @@
 import { partitionsOfTopic, stableRanges } from './reading.ts';
 import { ENDING, hasCoordinator, transactionalIdsIn } from './transactions.ts';
-import type { Target } from '../../operations/target/index.ts';
+import type { ClusterAccess } from '../../operations/target/index.ts';
 import type { Activity } from './waiting.ts';
 
 /**
  * Waits for the markers of the transactions that are ending now. A coordinator confirms a commit before it writes them, so a test
  * would miss the records that it has just committed.
  */
-export async function untilMarkersAreWritten(target: Target, activity: Activity, topic?: string): Promise<void> {
+export async function untilMarkersAreWritten(target: ClusterAccess, activity: Activity, topic?: string): Promise<void> {
   if (!hasCoordinator(target)) return;
   // A failover that delays the read of this topic may delay the markers too.
   if (topic !== undefined)

@@ -10,7 +10,7 @@ import {
 } from '../../client/index.ts';
 import { RecordCounter, type RangeCount } from '../../operations/admin/index.ts';
 import { check, text } from '../../input/index.ts';
-import { spreadMetadata, type Target } from '../../operations/target/index.ts';
+import { spreadMetadata, type ClusterAccess } from '../../operations/target/index.ts';
 
 const COMMITTED = { isolation: 'read_committed' } as const;
 
@@ -20,7 +20,7 @@ export type StoredRecord = Pick<
 >;
 
 /** Empty if the topic does not exist. */
-export const partitionsOfTopic = (target: Target, topic: string): TopicPartition[] =>
+export const partitionsOfTopic = (target: ClusterAccess, topic: string): TopicPartition[] =>
   (target.image().topics.byName(topic)?.partitions ?? []).map(({ index }) => ({ topic, partition: index }));
 
 /** Reads the records of a topic like a consumer with `read_committed`. Each call returns the records after the previous call. */
@@ -39,7 +39,7 @@ export class TopicReader {
    * Sorted by partition and offset. Empty if the topic does not exist yet. The caller awaits `target.ready()` first: a second wait
    * here would let a later `advance` or `clear` overtake the read.
    */
-  async next(target: Target & { readonly readTopicIds: Set<string> }): Promise<StoredRecord[]> {
+  async next(target: ClusterAccess & { readonly readTopicIds: Set<string> }): Promise<StoredRecord[]> {
     const topicId = target.image().topics.byName(this.#topic)?.id;
     if (topicId !== undefined) target.readTopicIds.add(topicId);
     if (topicId !== this.#topicId) [this.#topicId, this.#positions] = [topicId, []];
@@ -63,7 +63,7 @@ export class TopicReader {
 
 /** The records from these offsets on. @param isAnyEnough ends at the first records, so that the counts are only upper limits */
 export async function unreadRecords(
-  target: Target,
+  target: ClusterAccess,
   positions: readonly PartitionOffset[],
   isAnyEnough = false,
 ): Promise<(TopicPartition & RangeCount)[]> {
@@ -79,12 +79,12 @@ export async function unreadRecords(
 }
 
 /** They end at the last stable offset. */
-export const stableRanges = (target: Target, positions: readonly PartitionOffset[]): Promise<OffsetRange[]> =>
+export const stableRanges = (target: ClusterAccess, positions: readonly PartitionOffset[]): Promise<OffsetRange[]> =>
   rangesFrom(target, positions, COMMITTED);
 
 /** From each position, or the log start offset if that is higher, to the end. */
 async function rangesFrom(
-  target: Target,
+  target: ClusterAccess,
   positions: readonly PartitionOffset[],
   options: Partial<typeof COMMITTED>,
 ): Promise<OffsetRange[]> {

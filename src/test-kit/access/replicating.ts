@@ -1,6 +1,6 @@
 import { partitionName, type TopicPartition } from '../../client/index.ts';
 import type { PartitionLeader } from '../../replication/index.ts';
-import type { Target } from '../../operations/target/index.ts';
+import type { ClusterAccess } from '../../operations/target/index.ts';
 import { partitionsOfTopic } from './reading.ts';
 
 export type Unreplicated = (among?: ReadonlySet<string>) => string | undefined;
@@ -9,7 +9,7 @@ export type Unreplicated = (among?: ReadonlySet<string>) => string | undefined;
  * A leader confirms a record with `acks=1` before its followers have it, and until then no reader sees it. Notes the ends of such records,
  * and returns a function that names the partitions which are not yet readable up to there, if asked only among some topics.
  */
-export function noteLogEnds(target: Target, topics: readonly string[]): Unreplicated {
+export function noteLogEnds(target: ClusterAccess, topics: readonly string[]): Unreplicated {
   const leaderOf = ({ topic, partition }: TopicPartition): PartitionLeader | undefined => {
     const elected = target.image().topics.partition(topic, partition)?.leader;
     const broker = target.brokers().find(({ nodeId }) => nodeId === elected);

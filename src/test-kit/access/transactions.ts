@@ -2,7 +2,7 @@ import { DescribeTransactions, ListTransactions } from '../../wire/messages/inde
 import { ErrorCode } from '../../wire/index.ts';
 import { TRANSACTIONS_TOPIC } from '../../server/index.ts';
 import { checked } from '../../client/index.ts';
-import type { Target } from '../../operations/target/index.ts';
+import type { ClusterAccess } from '../../operations/target/index.ts';
 
 export interface Transaction {
   readonly state: string;
@@ -14,11 +14,11 @@ export interface Transaction {
 export const ENDING = ['PrepareAbort', 'PrepareCommit'];
 
 /** A search for the coordinator would create its topic. */
-export const hasCoordinator = (target: Target): boolean =>
+export const hasCoordinator = (target: ClusterAccess): boolean =>
   target.image().topics.byName(TRANSACTIONS_TOPIC) !== undefined;
 
 /** The transactional ids in one of these states, on the available brokers. */
-export async function transactionalIdsIn(target: Target, stateFilters: readonly string[]): Promise<string[]> {
+export async function transactionalIdsIn(target: ClusterAccess, stateFilters: readonly string[]): Promise<string[]> {
   if (!hasCoordinator(target)) return [];
   const request = { stateFilters, producerIdFilters: [] };
   const answers = await Promise.all(
@@ -33,7 +33,7 @@ export async function transactionalIdsIn(target: Target, stateFilters: readonly 
 }
 
 /** The last transaction of a producer; undefined if the transactional id is unknown. */
-export async function lastTransaction(target: Target, id: string): Promise<Transaction | undefined> {
+export async function lastTransaction(target: ClusterAccess, id: string): Promise<Transaction | undefined> {
   if (!hasCoordinator(target)) return undefined;
   const {
     transactionStates: [found],

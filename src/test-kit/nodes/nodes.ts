@@ -9,7 +9,7 @@ import type { HighestIds } from '../../schemas/registry/index.ts';
 import { PortForwarder, type Address } from '../../adapters/network/index.ts';
 import type { QuorumBackup } from '../../adapters/quorum-store/index.ts';
 import { ListenError } from '../../server/index.ts';
-import { helperClient, type Target } from '../../operations/target/index.ts';
+import { helperClient, type ClusterAccess } from '../../operations/target/index.ts';
 import { BrokerNode, type BrokerHooks } from './broker-node.ts';
 import type { ControllerNode } from './controller-node.ts';
 import { Controllers, STORE_ID } from './controllers.ts';
@@ -31,7 +31,7 @@ export interface SavedNodes {
 }
 
 /** The nodes of a test: one that is broker and controller, or any number of brokers with separate controllers. */
-export class Nodes implements Target {
+export class Nodes implements ClusterAccess {
   readonly settings: KitSettings;
   readonly brokerNodes: readonly BrokerNode[];
   readonly first: BrokerNode;

@@ -5,7 +5,7 @@ import { forEachInSlices, systemClock } from '../../base/index.ts';
 import { SCHEMAS_TOPIC } from '../../schemas/registry/index.ts';
 import { DecodeError, hasSchemaId, idPath, schemaHeaderOf, Serde, type Decoded } from '../../schemas/serde/index.ts';
 import type { StoredRecord } from '../access/reading.ts';
-import { hasRegistry, registryOf, type Target } from '../../operations/target/index.ts';
+import { hasRegistry, registryOf, type ClusterAccess } from '../../operations/target/index.ts';
 import type { ReceivedHeader, ReceivedRecord } from '../api/index.ts';
 
 /** A decoded key or value, with the subjects that have its schema. */
@@ -24,7 +24,10 @@ const mayHaveSchema = (record: StoredRecord, side: 'key' | 'value'): boolean =>
   record[side] !== null && hasSchemaId(record[side], schemaHeaderOf(record.headers, side));
 
 /** Schemas are not remembered between calls, because an id can mean another schema after a reset. */
-export async function decodeRecords(target: Target, records: readonly StoredRecord[]): Promise<readonly ReadRecord[]> {
+export async function decodeRecords(
+  target: ClusterAccess,
+  records: readonly StoredRecord[],
+): Promise<readonly ReadRecord[]> {
   const isEncoded = (record: StoredRecord): boolean => mayHaveSchema(record, 'key') || mayHaveSchema(record, 'value');
   if (!records.some(isEncoded) || !hasRegistry(target)) return records;
   if (target.image().topics.byName(SCHEMAS_TOPIC) === undefined) return records;
@@ -36,7 +39,7 @@ export async function decodeRecords(target: Target, records: readonly StoredReco
   return read;
 }
 
-function decoder(target: Target): (record: StoredRecord) => Promise<ReadRecord> {
+function decoder(target: ClusterAccess): (record: StoredRecord) => Promise<ReadRecord> {
   const registry = registryOf(target);
   const serde = new Serde(registry);
   const versionsById = new Map<string, DecodedContent['versions']>();

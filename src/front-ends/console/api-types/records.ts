@@ -92,7 +92,7 @@ export interface RecordStep {
   readonly gaps: readonly string[];
 }
 
-export interface ResendQuery extends RecordQuery {
+export interface SendBackQuery extends RecordQuery {
   /** Limits it to these records. A record with another timestamp has replaced the one that the user saw. */
   readonly places?: readonly (Omit<RecordPlace, 'topic'> & { readonly timestampMs?: number })[] | undefined;
   /** Includes the dead letters that were, or may have been, sent back before. */
@@ -106,7 +106,7 @@ export interface ResendQuery extends RecordQuery {
 }
 
 /** The dead letters of one step: their numbers by destination, and by the reason why they have none. */
-export interface Resending extends RecordStep {
+export interface SentBack extends RecordStep {
   readonly sent: readonly (readonly [topic: string, count: number])[];
   readonly skipped: readonly (readonly [reason: string, count: number])[];
   /** Those that may arrive twice. `sent` has them only with `again`. */

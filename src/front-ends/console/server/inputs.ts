@@ -56,7 +56,7 @@ const QUERY = object({
 });
 export type Query = v.InferOutput<typeof QUERY>;
 
-const RESEND = object({
+const SEND_BACK = object({
   ...QUERY.entries,
   places: optional(v.array(object({ partition: whole, offset: whole, timestampMs: v.exactOptional(number) }))),
   again: flag,
@@ -145,8 +145,8 @@ export const INPUTS = {
   records: object({ ...QUERY.entries, order: v.picklist(['newest', 'oldest']), limit: between(1, MAX_PAGE) }),
   record: object({ topic: text, partition: id, offset: whole }),
   exportRecords: object({ ...QUERY.entries, format: optional(v.picklist(['json', 'csv']), 'json') }),
-  planResend: RESEND,
-  resend: RESEND,
+  planSendBack: SEND_BACK,
+  sendBack: SEND_BACK,
   produce: object({
     changeId: optional(text),
     topic: text,

@@ -17,7 +17,7 @@ const READING: ReadonlySet<string> = new Set<keyof Calls>([
     'leftThrottle',
   ] as const),
   ...(['topics', 'topicsGap', 'topicFigures', 'topic', 'topicActivity', 'records', 'record', 'exportRecords'] as const),
-  ...(['planResend', 'groups', 'groupsGap', 'group', 'diagnosis', 'rebalances'] as const),
+  ...(['planSendBack', 'groups', 'groupsGap', 'group', 'diagnosis', 'rebalances'] as const),
   ...(Object.keys(planCalls).filter((name) => name !== 'confirm') as (keyof Calls)[]),
   ...([
     'transactions',

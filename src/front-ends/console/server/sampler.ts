@@ -16,7 +16,7 @@ import type { GroupRow, History } from '../api.ts';
 import { groupRows } from './group-kinds.ts';
 import { isInternal } from './internal-topics.ts';
 import { FIGURE_MS, groupsIn, takeSample, type Sample } from './sample.ts';
-import type { Sight } from './sight.ts';
+import type { Visibility } from './visibility.ts';
 import { sumOf } from './sums.ts';
 
 /** A sample serves all calls within this time, ms. */
@@ -51,7 +51,7 @@ export class Sampler {
   readonly counter: RecordCounter;
   readonly #client: Client;
   readonly #controllerLane: Lane;
-  readonly #sight: Sight;
+  readonly #visibility: Visibility;
   readonly #resets: () => number;
   readonly #additions = new Slots(1);
   readonly #watches = new Map<string, LagWatch>();
@@ -69,8 +69,8 @@ export class Sampler {
   #timer: Timer | undefined;
 
   /** @param resets the number of resets of a test broker */
-  constructor(client: Client, sight: Sight, resets: () => number) {
-    this.#sight = sight;
+  constructor(client: Client, visibility: Visibility, resets: () => number) {
+    this.#visibility = visibility;
     this.#resets = resets;
     this.#client = client;
     this.counter = new RecordCounter(client, QUICK_COUNT);
@@ -130,7 +130,7 @@ export class Sampler {
   /** The groups of a sample with their verdicts, the worst first. @param topic limits the lag and the topics to this one */
   async groupRows(sample: Sample, topic?: string): Promise<GroupRow[]> {
     const groups = groupsIn(sample);
-    const hidesTopics = groups.length > 0 && (await this.#sight.hidesTopics());
+    const hidesTopics = groups.length > 0 && (await this.#visibility.hidesTopics());
     const judging =
       this.#verdicts.get(sample) ??
       judgeGroups(

@@ -10,7 +10,7 @@ import { KeptValues } from './kept-values.ts';
 import type { MoveRun } from './move-run.ts';
 import { PlanStore } from './plan-store.ts';
 import { Sampler } from './sampler.ts';
-import { Sight } from './sight.ts';
+import { Visibility } from './visibility.ts';
 
 /** Limits of a call with its retries, ms. A view calls again; after a timeout of an action, its result is unknown. */
 export const VIEW_MS = 8_000;
@@ -28,7 +28,7 @@ interface SignIns {
 export interface SharedState {
   readonly moveRun: MoveRun;
   /** One step of dead letters is sent at a time, so that each sees the notes of the one before. */
-  readonly resending: Slots;
+  readonly sendingBack: Slots;
   readonly declaredSecrets: DeclaredSecrets;
   /** Of the changes that have run, by their random ids. */
   readonly results: Map<string, Promise<string>>;
@@ -43,11 +43,11 @@ export class Session {
   /** For what a button does once. It waits longer for a busy cluster. */
   readonly actionClient: Client;
   readonly sampler: Sampler;
-  readonly sight: Sight;
+  readonly visibility: Visibility;
   /** The last search, and the offsets of its next round. */
   search: { readonly query: string; offsets: number | undefined } | undefined;
   readonly moveRun: MoveRun;
-  readonly resending: Slots;
+  readonly sendingBack: Slots;
   readonly declaredSecrets: DeclaredSecrets;
   readonly plans: PlanStore;
   readonly signIns: SignIns;
@@ -62,7 +62,7 @@ export class Session {
 
   constructor(
     target: ConsoleTarget,
-    { moveRun, resending, declaredSecrets, results, signIns }: SharedState,
+    { moveRun, sendingBack, declaredSecrets, results, signIns }: SharedState,
     identity: Identity,
   ) {
     this.target = target;
@@ -70,13 +70,13 @@ export class Session {
     this.plans = new PlanStore(results);
     this.signIns = signIns;
     this.moveRun = moveRun;
-    this.resending = resending;
+    this.sendingBack = sendingBack;
     this.declaredSecrets = declaredSecrets;
     this.#transport = transportOf(target, identity);
     this.client = new Client({ ...CLIENT, transport: this.#transport, timeoutMs: VIEW_MS });
     this.actionClient = this.newActionClient();
-    this.sight = new Sight(this.client);
-    this.sampler = new Sampler(this.client, this.sight, () => target.control?.resets() ?? 0);
+    this.visibility = new Visibility(this.client);
+    this.sampler = new Sampler(this.client, this.visibility, () => target.control?.resets() ?? 0);
   }
 
   /** The caller closes it. */

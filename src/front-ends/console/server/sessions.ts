@@ -25,7 +25,7 @@ export class Sessions {
   readonly #target: ConsoleTarget;
   readonly #shared: SharedState = {
     moveRun: new MoveRun(),
-    resending: new Slots(1),
+    sendingBack: new Slots(1),
     declaredSecrets: new DeclaredSecrets(),
     results: new Map(),
     signIns: {

@@ -1,6 +1,6 @@
 import { systemClock, type Logger } from '../../../base/index.ts';
 import { Client, describeTopics, Producer, producerOptions } from '../../../client/index.ts';
-import { registryOf, transportOf, type Identity, type Target } from '../../caller/index.ts';
+import { registryOf, transportOf, type Identity, type ServedCluster } from '../../caller/index.ts';
 import { Schemas } from './schemas.ts';
 
 /** Limit of a call with its retries, ms. */
@@ -16,7 +16,7 @@ const FIRST_CHECK_TOPICS = 100;
 export class Caller {
   readonly client: Client;
   readonly schemas: Schemas;
-  readonly target: Target;
+  readonly target: ServedCluster;
   readonly logger: Logger;
   readonly #newProducer: () => Producer;
   #producer: Producer;
@@ -24,7 +24,7 @@ export class Caller {
   #topics = new Set<string>();
   #checkAt = FIRST_CHECK_TOPICS;
 
-  constructor(target: Target, identity: Identity, logger: Logger) {
+  constructor(target: ServedCluster, identity: Identity, logger: Logger) {
     const { properties } = target;
     this.target = target;
     this.logger = logger;

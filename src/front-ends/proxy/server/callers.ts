@@ -1,6 +1,6 @@
 import { systemClock, within, type Clock, type Logger } from '../../../base/index.ts';
 import type { HttpClient } from '../../../adapters/http/index.ts';
-import { checkCredentials, Refusal, type Identity, type Target } from '../../caller/index.ts';
+import { checkCredentials, Refusal, type Identity, type ServedCluster } from '../../caller/index.ts';
 import { Caller, TIMEOUT_MS } from './caller.ts';
 import { CODE, ProxyError } from './errors.ts';
 import type { Instances } from './instances.ts';
@@ -18,7 +18,7 @@ interface Entry {
 
 /** Signs callers in, and keeps their connections. */
 export class Callers {
-  readonly #target: Target;
+  readonly #target: ServedCluster;
   readonly #instances: Instances;
   readonly #clock: Clock;
   readonly #logger: Logger;
@@ -26,7 +26,7 @@ export class Callers {
   readonly #entries = new Map<string, Entry>();
   readonly #checks = new Map<string, Promise<Entry>>();
 
-  constructor(target: Target, instances: Instances, clock: Clock, logger: Logger) {
+  constructor(target: ServedCluster, instances: Instances, clock: Clock, logger: Logger) {
     this.#target = target;
     this.#instances = instances;
     this.#clock = clock;

@@ -1,6 +1,6 @@
 import { every, type Clock, type Logger } from '../../../base/index.ts';
 import { UNAUTHORIZED, type HttpClient, type PlainRequest, type PlainResponse } from '../../../adapters/http/index.ts';
-import type { Target } from '../../caller/index.ts';
+import type { ServedCluster } from '../../caller/index.ts';
 import { answer, JSON_TYPE, V2, type Call, type Routes } from './call.ts';
 import { Callers } from './callers.ts';
 import { consumerRoutes } from './consumer-routes.ts';
@@ -18,7 +18,7 @@ const CLOSE_MS = 3_000;
 const V3 = /^(\/kafka)?\/v3(?=\/|$)/;
 
 export interface AppOptions {
-  readonly target: Target;
+  readonly target: ServedCluster;
   readonly logger: Logger;
   readonly clock: Clock;
   readonly hasTls: boolean;

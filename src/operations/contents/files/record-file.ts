@@ -18,7 +18,7 @@ import {
   type RecordSchema,
   type RecordToAppend,
   type RecordToProduce,
-  type Target,
+  type ClusterAccess,
 } from '../../target/index.ts';
 import { readFile } from '../../../input/index.ts';
 import { isRecordFile } from './contents-input.ts';
@@ -31,7 +31,7 @@ export interface PlacedRecord extends RecordToAppend {
 
 /** Converts the records that contents have for a topic to bytes, in steps. Throws an error that has the place of an invalid one. */
 export async function* recordsInSteps(
-  target: Target,
+  target: ClusterAccess,
   topic: string,
   given: readonly RecordToProduce[] | RecordFile,
   onWarning: (text: string) => void,
@@ -50,7 +50,7 @@ export async function recordsOf(...args: Parameters<typeof recordsInSteps>): Pro
 }
 
 async function* readRecordFile(
-  target: Target,
+  target: ClusterAccess,
   topic: string,
   { file, schema, keySchema }: RecordFile,
   onWarning: (text: string) => void,

@@ -11,7 +11,7 @@ import {
   type CompatibilityLevel,
   type Contents,
   type SchemaToRegister,
-  type Target,
+  type ClusterAccess,
 } from '../../target/index.ts';
 import { readFile } from '../../../input/index.ts';
 
@@ -94,12 +94,12 @@ export const levelAt = async (registry: RegistryClient, path: string): Promise<s
   (await registry.request<{ compatibilityLevel?: string }>('GET', path).catch(unlessMissing))?.compatibilityLevel;
 
 /** Also the deleted ones. */
-export const existingSubjects = async (target: Target): Promise<Set<string>> =>
+export const existingSubjects = async (target: ClusterAccess): Promise<Set<string>> =>
   new Set(await registryOf(target).request<string[]>('GET', '/subjects?subjectPrefix=:*:&deleted=true'));
 
 /** Registers the versions that the subject lacks. */
 export async function addSubject(
-  target: Target,
+  target: ClusterAccess,
   subject: string,
   { versions, compatibility }: Subject,
   undo: Undo,

@@ -28,7 +28,7 @@ import {
   type Contents,
   type OffsetsToCommit,
   type RecordToAppend,
-  type Target,
+  type ClusterAccess,
 } from '../../target/index.ts';
 import { ContentsError, isRecordFile, readAllContents } from '../files/contents-input.ts';
 import { entityText, withCurrentValues } from '../files/quotas.ts';
@@ -49,7 +49,7 @@ import { withTargetOf } from './running-target.ts';
  * @param keptTopics the topics that get no records. By default all that exist
  */
 export async function fill(
-  target: Target,
+  target: ClusterAccess,
   all: readonly Contents[],
   folders: readonly string[] = [],
   keptTopics?: ReadonlySet<string>,
@@ -88,7 +88,7 @@ const completes = (all: readonly Contents[], wanted: Wanted, { topics, subjects 
   [...subjects].every((subject) => wanted.subjects.has(subject));
 
 async function addSubjects(
-  target: Target,
+  target: ClusterAccess,
   wanted: Wanted['subjects'],
   all: readonly Contents[],
   undo: Undo,
@@ -118,7 +118,7 @@ export const fillRunning = (
   });
 
 async function addTopics(
-  target: Target,
+  target: ClusterAccess,
   topics: readonly NewTopic[],
   all: readonly Contents[],
   undo: Undo,
@@ -174,13 +174,13 @@ function refuseOtherRecords(topic: string, { path }: LoadMark): never {
   );
 }
 
-async function refuseExpired({ client, clock }: Target, topic: string, oldestMs: number): Promise<void> {
+async function refuseExpired({ client, clock }: ClusterAccess, topic: string, oldestMs: number): Promise<void> {
   if (oldestMs === Infinity) return;
   const problem = (await expiryCheckOf(client, topic, clock.now()))(oldestMs);
   if (problem !== undefined) throw new Error(`${problem}. Give the topic the config retention.ms: -1`);
 }
 
-function offsetsOf(target: Target, groupId: string, offsets: OffsetsToCommit): PartitionOffset[] {
+function offsetsOf(target: ClusterAccess, groupId: string, offsets: OffsetsToCommit): PartitionOffset[] {
   return Object.entries(offsets).flatMap(([topic, given]) => {
     const partitions = target.image().topics.byName(topic)?.partitions;
     if (partitions === undefined) throw new Error(`group ${groupId} has offsets of ${topic}, which does not exist`);
@@ -192,7 +192,7 @@ function offsetsOf(target: Target, groupId: string, offsets: OffsetsToCommit): P
   });
 }
 
-async function addGroup(target: Target, groupId: string, given: OffsetsToCommit, undo: Undo): Promise<void> {
+async function addGroup(target: ClusterAccess, groupId: string, given: OffsetsToCommit, undo: Undo): Promise<void> {
   const { client } = target;
   if ((await offsetsOfGroup(target, groupId)).length > 0) return;
   const results = await commitOffsets(client, groupId, offsetsOf(target, groupId, given));
@@ -202,7 +202,7 @@ async function addGroup(target: Target, groupId: string, given: OffsetsToCommit,
 }
 
 /** A limit that exists keeps its value. */
-async function addQuotas({ client }: Target, quotas: Wanted['quotas'], undo: Undo): Promise<void> {
+async function addQuotas({ client }: ClusterAccess, quotas: Wanted['quotas'], undo: Undo): Promise<void> {
   for (const { entity, values, current } of await withCurrentValues(client, quotas)) {
     const missing = Object.entries(values).filter(([name]) => current[name] === undefined);
     if (missing.length === 0) continue;
@@ -214,7 +214,7 @@ async function addQuotas({ client }: Target, quotas: Wanted['quotas'], undo: Und
   }
 }
 
-async function addAcls(target: Target, acls: readonly Acl[], undo: Undo): Promise<void> {
+async function addAcls(target: ClusterAccess, acls: readonly Acl[], undo: Undo): Promise<void> {
   const missing = acls.filter((acl) => !target.image().acls.has(acl));
   if (missing.length === 0) return;
   const results = await createAcls(target.client, missing).catch((cause: unknown) => {

@@ -1,12 +1,12 @@
 /** Records and references name a schema by its numbers, so the schemas of an export keep theirs. */
 import { messageOf } from '../../../base/index.ts';
 import { subjectPath } from '../../../schemas/serde/index.ts';
-import { registryOf, type Contents, type Target } from '../../target/index.ts';
+import { registryOf, type Contents, type ClusterAccess } from '../../target/index.ts';
 import { subjectsOf, type Undo } from '../files/schemas.ts';
 
 /** Registers the versions of a subject that have an id and a version. Resolves to whether there were any. */
 export async function importVersions(
-  target: Target,
+  target: ClusterAccess,
   subject: string,
   all: readonly Contents[],
   undo: Undo,

@@ -2,7 +2,7 @@ import { systemRandom, type Logger } from '../../../base/index.ts';
 import { alterUsers, isKafkaError } from '../../../client/index.ts';
 import type { ContentsTarget, InitialContents } from '../../../start/settings/index.ts';
 import { ScramMechanism } from '../../../metadata/index.ts';
-import { createMissingTopics, type Target } from '../../target/index.ts';
+import { createMissingTopics, type ClusterAccess } from '../../target/index.ts';
 import { withTargetOf } from './running-target.ts';
 
 /** How long the contents of variables wait for the other nodes of a cluster. */
@@ -31,7 +31,7 @@ async function setCompatibility({ schemaRegistry }: ContentsTarget, compatibilit
 
 /** As in other container images, existing users keep their passwords, and the broker runs on after a failure. */
 async function addFromVariables(
-  target: Target,
+  target: ClusterAccess,
   { topics, users, isOfCluster }: InitialContents,
   logger: Logger,
 ): Promise<void> {

@@ -1,6 +1,6 @@
 import { allSucceeded, listOffsets, partitionOfKey, readRanges } from '../../../client/index.ts';
 import { crc32c } from '../../../wire/records/index.ts';
-import type { RecordToAppend, Target } from '../../target/index.ts';
+import type { RecordToAppend, ClusterAccess } from '../../target/index.ts';
 
 /** Without the timestamp, which by default is the time of the load. */
 const checksumOf = ({ key, value }: Pick<RecordToAppend, 'key' | 'value'>): number =>
@@ -11,7 +11,7 @@ const checksumOf = ({ key, value }: Pick<RecordToAppend, 'key' | 'value'>): numb
  * tells whether each is still missing. That function calls `onOther` if the topic has another record in its place.
  */
 export async function missingRecordsOf(
-  target: Target,
+  target: ClusterAccess,
   topic: string,
   onOther: () => never,
 ): Promise<(record: RecordToAppend) => boolean> {

@@ -1,12 +1,12 @@
 import { systemClock } from '../../../base/index.ts';
 import { brokerTransport } from '../../../client/index.ts';
 import type { ContentsTarget } from '../../../start/settings/index.ts';
-import { helperClient, type Target } from '../../target/index.ts';
+import { helperClient, type ClusterAccess } from '../../target/index.ts';
 
 /** Works on a broker or a local cluster of the command. */
 export async function withTargetOf(
   running: ContentsTarget,
-  work: (target: Target) => Promise<void>,
+  work: (target: ClusterAccess) => Promise<void>,
   timeoutMs?: number,
 ): Promise<void> {
   const { access, schemaRegistry, image } = running;

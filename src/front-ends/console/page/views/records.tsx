@@ -14,7 +14,7 @@ import { FORMATS, RecordPanel, RecordState } from './record.tsx';
 import { recordsChanged, useRecordChanges } from './record-events.ts';
 import { openExport, openImport } from './record-files.tsx';
 import { offsetsIn, placeOf, useRecordList, type RecordList } from './record-list.ts';
-import { openResend } from './resend.tsx';
+import { openSendBack } from './send-back.tsx';
 
 const STARTS = { newest: 'Newest first', oldest: 'Oldest first', offset: 'From offset', time: 'From time' };
 /** The choices of a partition that follow from the exact key of a search. */
@@ -160,13 +160,13 @@ function SendBack({
     chosen.length === 0
       ? undefined
       : chosen.map(({ partition, offset, timestampMs }) => ({ partition, offset, timestampMs }));
-  if (!useAllowed('topics')('resend')) return null;
+  if (!useAllowed('topics')('sendBack')) return null;
   return (
     <div class="actions">
       <Button
         icon="send"
         label={places ? `Send ${places.length} back` : 'Send back'}
-        onClick={() => openResend(places ? { ...query, places } : applyTyped(query.topic))}
+        onClick={() => openSendBack(places ? { ...query, places } : applyTyped(query.topic))}
       />
       <span class="muted">
         These are dead letters. Select some, or send all that match the search back to their topics.

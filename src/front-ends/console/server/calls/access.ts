@@ -80,17 +80,17 @@ export const accessCalls: Handlers<
 
   aclWarnings: async (_, input) => aclWarnings(input.acls.map(aclOf)),
 
-  async createAcls({ actionClient: client, sight }, input) {
+  async createAcls({ actionClient: client, visibility }, input) {
     allSucceeded(
       await createAcls(client, input.acls.map(aclOf))
         .catch(withAdvice)
-        .finally(() => sight.outdate()),
+        .finally(() => visibility.outdate()),
     );
     return null;
   },
 
-  async deleteAcl({ actionClient: client, sight }, input) {
-    allSucceeded(await deleteAcls(client, [aclOf(input)]).finally(() => sight.outdate()));
+  async deleteAcl({ actionClient: client, visibility }, input) {
+    allSucceeded(await deleteAcls(client, [aclOf(input)]).finally(() => visibility.outdate()));
     return null;
   },
 

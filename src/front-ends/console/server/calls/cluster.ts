@@ -38,12 +38,12 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs'> = {
     return null;
   },
 
-  async overview({ sampler, sight }) {
+  async overview({ sampler, visibility }) {
     const [health, sample, topicsGap, groupsGap] = await Promise.all([
       sampler.health(),
       sampler.current(),
-      sight.topicsGap(),
-      sight.groupsGap(),
+      visibility.topicsGap(),
+      visibility.groupsGap(),
     ]);
     const inSync = occurrences(sample.topics.flatMap((topic) => topic.partitions).flatMap(({ isr }) => isr));
     const brokers = health.brokers.map((broker): BrokerRow => {
@@ -94,8 +94,8 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs'> = {
     };
   },
 
-  async configs({ client, sight }, owner) {
-    const isProtected = owner.type === 'topic' && (await sight.stateOf(owner.name)).contents !== undefined;
+  async configs({ client, visibility }, owner) {
+    const isProtected = owner.type === 'topic' && (await visibility.stateOf(owner.name)).contents !== undefined;
     const described = allSucceeded(await describeConfigs(client, [owner], { includeDocumentation: true }));
     return described
       .flatMap(({ configs }) => configs)

@@ -1,6 +1,6 @@
 import { sendBack } from '../../../../operations/admin/index.ts';
 import type { ConsumedRecord } from '../../../../client/index.ts';
-import type { Resending } from '../../api.ts';
+import type { SentBack } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import type { Input } from '../inputs.ts';
 import { stateOf } from '../internal-topics.ts';
@@ -8,7 +8,7 @@ import { scanOf, stepThroughCommitted } from '../scan.ts';
 import type { Session } from '../session.ts';
 
 /** One step of the preview, or one of the sending. */
-async function resend(session: Session, input: Input<'resend'>, sends: boolean): Promise<Resending> {
+async function sendBackStep(session: Session, input: Input<'sendBack'>, sends: boolean): Promise<SentBack> {
   const client = session.actionClient;
   const { topic, to, again, runId, places, incarnation } = input;
   const originals = runId === undefined ? new Set<string>() : session.resentOrigins.take(runId);
@@ -37,7 +37,7 @@ async function resend(session: Session, input: Input<'resend'>, sends: boolean):
   return { ...step, ...result, runId: session.resentOrigins.keep(originals) };
 }
 
-export const deadLetterCalls: Handlers<'planResend' | 'resend'> = {
-  planResend: (session, input) => resend(session, input, false),
-  resend: (session, input) => session.resending.run(() => resend(session, input, true)),
+export const deadLetterCalls: Handlers<'planSendBack' | 'sendBack'> = {
+  planSendBack: (session, input) => sendBackStep(session, input, false),
+  sendBack: (session, input) => session.sendingBack.run(() => sendBackStep(session, input, true)),
 };

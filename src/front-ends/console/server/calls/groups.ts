@@ -18,7 +18,7 @@ export const groupCalls: Handlers<'groups' | 'groupsGap' | 'group' | 'diagnosis'
     }));
   },
 
-  groupsGap: async ({ sight, sampler }) => (await sight.groupsGap()) ?? groupsGapIn(await sampler.current()),
+  groupsGap: async ({ visibility, sampler }) => (await visibility.groupsGap()) ?? groupsGapIn(await sampler.current()),
 
   async group({ client, sampler }, input) {
     // Only the plot needs the sample, which other groups can delay.
@@ -31,9 +31,9 @@ export const groupCalls: Handlers<'groups' | 'groupsGap' | 'group' | 'diagnosis'
     };
   },
 
-  async diagnosis({ client, sampler, sight }, input) {
+  async diagnosis({ client, sampler, visibility }, input) {
     const atMs = client.clock.elapsed();
     const group = await readGroup(client, input.group, sampler.counter);
-    return diagnoseLag(client, group, sampler.watch(group, atMs), await sight.hidesTopics());
+    return diagnoseLag(client, group, sampler.watch(group, atMs), await visibility.hidesTopics());
   },
 };

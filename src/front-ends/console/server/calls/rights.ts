@@ -28,9 +28,9 @@ async function onCluster({ client }: Session): Promise<Allowed> {
   };
 }
 
-async function onTopic({ client, sight }: Session, topic: string): Promise<Allowed> {
+async function onTopic({ client, visibility }: Session, topic: string): Promise<Allowed> {
   const [may, cluster] = await Promise.all([topicRights(client, topic), clusterRights(client)]);
-  const isOrdinary = (await sight.stateOf(topic)).contents === undefined;
+  const isOrdinary = (await visibility.stateOf(topic)).contents === undefined;
   return {
     planDeleteTopic: isOrdinary && may('Delete'),
     planEmptyTopic: isOrdinary && may('Delete') && !(may('DescribeConfigs') && (await isOnlyCompacted(client, topic))),
@@ -63,7 +63,7 @@ const SCOPES = {
   group: onGroup,
   topics: async ({ client }: Session) => ({
     createTopic: await mayOnSomeTopic(client, 'Create'),
-    resend: await mayOnSomeTopic(client, 'Write'),
+    sendBack: await mayOnSomeTopic(client, 'Write'),
   }),
   transaction: async ({ client }: Session, id: string) => ({ planAbort: await mayEndTransaction(client, id) }),
   subject: async (session: Session, subject: string) => ({ registerSchema: await mayRegister(session, subject) }),

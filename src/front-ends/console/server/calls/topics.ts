@@ -55,17 +55,17 @@ export const topicCalls: Handlers<
       offline: topic.partitions.filter(({ leader }) => leader < 0).length,
     })),
 
-  topicsGap: ({ sight }) => sight.topicsGap(),
+  topicsGap: ({ visibility }) => visibility.topicsGap(),
 
   topicFigures: async ({ sampler }) => figuresOf(await sampler.current(), sampler),
 
-  async topic({ client, sight, sampler }, input) {
+  async topic({ client, visibility, sampler }, input) {
     const described = allSucceeded(await describeTopics(client, [input.topic]));
     const partitions = described.flatMap((each) => each.partitions).filter(({ leader }) => leader >= 0);
     const sizing = describeLogDirs(client, partitions, [...new Set(partitions.map(({ leader }) => leader))]);
     const directories = await within(client.clock, SIZES_MS, sizing.catch(leftOut), undefined);
     const [topic] = await measureTopics(client, described, directories);
-    const { contents, doubt = null } = await sight.stateOf(input.topic);
+    const { contents, doubt = null } = await visibility.stateOf(input.topic);
     const ranges = (topic?.partitions ?? []).flatMap(({ topic, partition, start, end }) =>
       start === null || end === null ? [] : { topic, partition, offset: start, end },
     );

@@ -28,5 +28,5 @@ export const transactionCalls: Handlers<'transactions' | 'transactionsGap'> = {
     });
   },
 
-  transactionsGap: ({ sight }) => sight.transactionsGap(),
+  transactionsGap: ({ visibility }) => visibility.transactionsGap(),
 };

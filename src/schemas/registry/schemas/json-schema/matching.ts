@@ -25,9 +25,9 @@ export function canPairAll(rows: readonly Member[], columns: readonly Member[], 
 }
 
 /** A row that needs another column, because the row of the previous step takes its present one. */
-interface Step {
+interface DisplacedRow {
   readonly row: Member;
-  readonly previous?: readonly [step: Step, column: Member];
+  readonly previous?: readonly [step: DisplacedRow, column: Member];
 }
 
 class Matching {
@@ -56,7 +56,7 @@ class Matching {
 
   /** Finds a column for a row, if necessary by moving other rows: a breadth-first search for an augmenting path. */
   augment(row: Member): boolean {
-    const steps: Step[] = [{ row }];
+    const steps: DisplacedRow[] = [{ row }];
     let untried: Map<Member, Member> | undefined;
     for (const step of steps) {
       for (const column of this.#free)
@@ -74,9 +74,9 @@ class Matching {
     return false;
   }
 
-  #assign(last: Step, free: Member): void {
+  #assign(last: DisplacedRow, free: Member): void {
     this.#free.delete(free);
-    for (let move: Step['previous'] = [last, free]; move !== undefined; move = move[0].previous)
+    for (let move: DisplacedRow['previous'] = [last, free]; move !== undefined; move = move[0].previous)
       this.#taken.set(move[1], move[0].row);
   }
 }

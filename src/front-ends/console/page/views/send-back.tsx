@@ -1,7 +1,7 @@
 /** Sends dead letters back to the topics in their headers, or to one that the user chooses. */
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import type { Range, Resending, ResendQuery } from '../../api.ts';
+import type { Range, SentBack, SendBackQuery } from '../../api.ts';
 import { call, CallError, failureOf, useCall } from '../calls.ts';
 import { counted } from '../format.ts';
 import { Field, Form, openDialog } from '../parts/dialog.tsx';
@@ -13,29 +13,29 @@ import { offsetsIn } from './record-list.ts';
 
 /** The sum of the steps so far. */
 interface Tally extends Pick<
-  Resending,
+  SentBack,
   'sent' | 'skipped' | 'repeats' | 'gaps' | 'ranges' | 'rest' | 'incarnation' | 'runId'
 > {
   readonly count: number;
 }
 
-function added(before: Resending['sent'] = [], more: Resending['sent']): Resending['sent'] {
+function added(before: SentBack['sent'] = [], more: SentBack['sent']): SentBack['sent'] {
   const sums = new Map(before);
   for (const [name, count] of more) sums.set(name, (sums.get(name) ?? 0) + count);
   return [...sums];
 }
 
-const sumOf = (counts: Resending['sent']): number => counts.reduce((sum, [, count]) => sum + count, 0);
+const sumOf = (counts: SentBack['sent']): number => counts.reduce((sum, [, count]) => sum + count, 0);
 
 /** A step that has begun is awaited also after `signal`, because its records count. */
 async function inSteps(
-  name: 'planResend' | 'resend',
-  query: ResendQuery,
+  name: 'planSendBack' | 'sendBack',
+  query: SendBackQuery,
   signal: AbortSignal,
   onStep: (tally: Tally) => void,
 ): Promise<void> {
   for (let tally: Tally | undefined; tally?.rest.length !== 0 && !signal.aborted;) {
-    const step: Resending = await call(name, {
+    const step: SentBack = await call(name, {
       ...query,
       ...(tally && { rest: tally.rest, incarnation: tally.incarnation, runId: tally.runId }),
     });
@@ -54,7 +54,7 @@ async function inSteps(
   }
 }
 
-function rangesAround(places: NonNullable<ResendQuery['places']>): Range[] {
+function rangesAround(places: NonNullable<SendBackQuery['places']>): Range[] {
   const ranges = new Map<number, Range>();
   for (const { partition, offset } of places) {
     const known = ranges.get(partition) ?? { offset, end: 0 };
@@ -63,14 +63,18 @@ function rangesAround(places: NonNullable<ResendQuery['places']>): Range[] {
   return [...ranges.values()];
 }
 
-export const openResend = (query: ResendQuery): void =>
-  openDialog('Send back', <Resend query={{ ...query, rest: query.places && rangesAround(query.places) }} />, 'wide');
+export const openSendBack = (query: SendBackQuery): void =>
+  openDialog(
+    'Send back',
+    <SendBackDialog query={{ ...query, rest: query.places && rangesAround(query.places) }} />,
+    'wide',
+  );
 
 const Progress = ({ label, tally }: { readonly label: string; readonly tally: Tally | undefined }): JSX.Element => (
   <progress aria-label={label} value={tally ? 1 - offsetsIn(tally.rest) / Math.max(1, offsetsIn(tally.ranges)) : 0} />
 );
 
-function Resend({ query: given }: { readonly query: ResendQuery }): JSX.Element {
+function SendBackDialog({ query: given }: { readonly query: SendBackQuery }): JSX.Element {
   const [to, setTo] = useState<string>();
   const query = { ...given, to };
   const topics = useCall('topics', {}).data?.filter(({ isInternal }) => !isInternal);
@@ -84,7 +88,7 @@ function Resend({ query: given }: { readonly query: ResendQuery }): JSX.Element 
   useEffect(() => {
     const planning = new AbortController();
     const show = (tally: Tally): void => void (planning.signal.aborted || setPlan(tally));
-    inSteps('planResend', { ...query, again }, planning.signal, show).catch(
+    inSteps('planSendBack', { ...query, again }, planning.signal, show).catch(
       (error) => void (planning.signal.aborted || setProblem(failureOf(error).message)),
     );
     return () => planning.abort();
@@ -108,14 +112,14 @@ function Resend({ query: given }: { readonly query: ResendQuery }): JSX.Element 
     // The ranges of the preview leave out the dead letters that arrive meanwhile, such as those that fail again.
     const previewed = { ...query, again, rest: plan.ranges, incarnation: plan.incarnation };
     let now = plan;
-    await inSteps('planResend', previewed, closing.signal, (tally) => (now = tally));
+    await inSteps('planSendBack', previewed, closing.signal, (tally) => (now = tally));
     if (closing.signal.aborted) return undefined;
     if (JSON.stringify(now.sent.toSorted()) !== JSON.stringify(plan.sent.toSorted())) {
       setPlan(now);
       throw new Error('The cluster has changed since the preview, so nothing was done. This is the new preview.');
     }
     setSending({});
-    await inSteps('resend', previewed, closing.signal, (tally) => setSending({ tally: (done = tally) })).catch(
+    await inSteps('sendBack', previewed, closing.signal, (tally) => setSending({ tally: (done = tally) })).catch(
       (error: Error) => {
         // Without a response, the result of the last step is unknown.
         throw new Error(

@@ -11,7 +11,7 @@ const NOUNS = { Topic: 'topics', Group: 'groups', TransactionalId: 'transactions
 type Resource = keyof typeof NOUNS;
 
 /** Tells what a user cannot see. Each gap is the reason why a list can be incomplete, or null if it is complete. */
-export class Sight {
+export class Visibility {
   readonly #client: Client;
   readonly #known = new Map<Resource, { readonly isLimited: boolean; readonly atMs: number }>();
   #topic: { readonly name: string; readonly state: Promise<TopicState>; readonly atMs: number } | undefined;
