@@ -2,7 +2,15 @@
 import { isLoopback } from '../../base/index.ts';
 import { yamlText } from '../../adapters/yaml/index.ts';
 import { IMITATED_RELEASE, parseEndpoint, splitList, type Properties } from '../../config/index.ts';
-import { refuse, type Variables } from '../image/index.ts';
+import {
+  effectiveVariables,
+  ignoredVariables,
+  isKnownImage,
+  namedConfigs,
+  refuse,
+  releaseOf,
+  type Variables,
+} from '../image/index.ts';
 import { ZOOKEEPER } from '../settings/index.ts';
 import { readProject } from './file/compose-file.ts';
 import { inStartOrder } from './file/dependencies.ts';
@@ -11,18 +19,15 @@ import {
   compatibilityOf,
   FIRST_GENERATED_ID,
   httpPortsOf,
-  ignoredVariables,
   isBroker,
-  isKnownImage,
   registryConfigsOf,
-  releaseOf,
   roleOf,
   type Member,
 } from './images.ts';
 import { reaches, shortened } from './init-containers.ts';
 import { mainCommand, mainTrace, traceOf, withTraces } from './programs.ts';
 import { readRedpanda } from './redpanda.ts';
-import { dataMount, initScriptsOf, serviceConfigs } from './service-broker.ts';
+import { commandConfigs, dataMount, initScriptsOf } from './service-broker.ts';
 import type { Service } from './file/service.ts';
 
 const SCRIPTS = '/app/docker/bin';
@@ -80,11 +85,9 @@ export async function overrideFile(
     return {
       service,
       redpanda,
-      given: serviceConfigs(
-        own,
-        { ...own.environment, ...Object.fromEntries(ignoredVariables(own).map((name) => [name, undefined])) },
+      given: namedConfigs(
+        { environment: effectiveVariables(own), ...commandConfigs(own, []) },
         { metrics: true, schemaRegistry: true },
-        [],
       ).given,
     };
   });

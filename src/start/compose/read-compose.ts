@@ -4,7 +4,7 @@ import { listed } from '../../base/index.ts';
 import { parseOrigin } from '../../adapters/http/index.ts';
 import { IMITATED_RELEASE, protocolsOf, splitList, type Properties } from '../../config/index.ts';
 import { STANDARD_AUTHORIZER } from '../../security/authorization/index.ts';
-import { refuse, type Variables } from '../image/index.ts';
+import { refuse, releaseOf, type Variables } from '../image/index.ts';
 import { ZOOKEEPER, type InitialContents, type StartOptions } from '../settings/index.ts';
 import { UnusableConfigError, type Broker } from '../../broker/index.ts';
 import { filesWithoutFlag, readProject } from './file/compose-file.ts';
@@ -22,7 +22,6 @@ import {
   isConfluentLocal,
   ORIGINS,
   registryConfigsOf,
-  releaseOf,
   roleOf,
 } from './images.ts';
 import {

@@ -4,7 +4,6 @@ import {
   endpointText,
   interBrokerListenerOf,
   listenersForAdvertised,
-  mergeProperties,
   parseEndpoint,
   protocolsOf,
   splitList,
@@ -12,21 +11,18 @@ import {
   type Properties,
 } from '../../config/index.ts';
 import {
-  advertisesHostName,
   BITNAMI_CONFIG_FOLDERS,
-  listenerConfigs,
+  containerSettings,
+  effectiveVariables,
+  ignoredVariables,
   refuse,
   resolveVariables,
-  securityConfigs,
   thisContainer,
-  topicsToCreate,
   variableNotes,
   type Container,
-  type Variables,
 } from '../image/index.ts';
 import {
   CONFIGS_OF_ONE_NODE,
-  gatherConfigs,
   isAccessible,
   readConfigFile,
   ZOOKEEPER,
@@ -41,7 +37,6 @@ import {
   type HostListener,
   type Surroundings,
 } from './host-listeners.ts';
-import { ignoredVariables } from './images.ts';
 import { mainTrace, valuesOf } from './programs.ts';
 import { UNKNOWN } from './file/calls.ts';
 import { fileWith, mountAt, pathOnHost, type Service } from './file/service.ts';
@@ -88,15 +83,10 @@ export function dataMount(service: Service, given: Properties): string | undefin
 }
 
 /**
- * The configs of a broker from its variables, its `server.properties` and its start command. Throws UnusableConfigError.
+ * The configs of a broker's `server.properties` and of its start command. Throws UnusableConfigError.
  * @param notes gets the settings whose value only the container would know
  */
-export function serviceConfigs(
-  service: Service,
-  variables: Variables,
-  options: StartOptions,
-  notes: string[],
-): ReturnType<typeof gatherConfigs> {
+export function commandConfigs(service: Service, notes: string[]): Record<'properties' | 'overrides', Properties> {
   const { server } = mainTrace(service);
   const mounted = PROPERTIES_FOLDERS.map((folder) => pathOnHost(service, `${folder}/server.properties`)).find(
     (path) => path && isAccessible(path),
@@ -114,9 +104,8 @@ export function serviceConfigs(
   const overrides = valuesOf(server?.args ?? [], '--override')
     .map((each) => each.split(/=(.*)/s))
     .map(([name = '', value = '']) => [name, value] as const);
-  const config = mergeProperties(known(overrides), options.config ?? new Map());
-  const gathered = gatherConfigs({ ...options, config }, variables, known(file?.properties ?? []));
-  return { ...gathered, notes: [...(file?.notes ?? []), ...gathered.notes] };
+  notes.push(...(file?.notes ?? []));
+  return { properties: known(file?.properties ?? []), overrides: known(overrides) };
 }
 
 /** Those of `kafka-storage format --add-scram` in the start command. */
@@ -170,17 +159,13 @@ export function readBroker(
   const ignored = ignoredVariables(service);
   if (ignored.length > 0)
     notes.push(`these variables have no effect, because only Bitnami's image reads them: ${ignored.join(', ')}`);
-  const written = Object.entries((mainTrace(service).server ?? service).environment).filter(
-    ([name]) => !ignored.includes(name),
-  );
-  const variables = resolveVariables({ ...Object.fromEntries(written), ...own }, container);
-  const gathered = serviceConfigs(service, variables, options, notes);
-  const ofListeners = listenerConfigs(variables, gathered.given, container, 'PLAINTEXT');
-  const security = securityConfigs(variables, gathered.given, container);
-  const given = mergeProperties(ofListeners.configs, security.configs, gathered.given);
-  const hasOwnPort = gathered.given.has('advertised.listeners') || variables['KAFKA_ADVERTISED_PORT'] !== undefined;
+  const written = effectiveVariables({ ...service, environment: (mainTrace(service).server ?? service).environment });
+  const variables = resolveVariables({ ...written, ...own }, container);
+  const described = { ...service, environment: variables, files: container, ...commandConfigs(service, notes) };
+  const { given, ...settings } = containerSettings(described, options);
+  const hasOwnPort = settings.named.has('advertised.listeners') || variables['KAFKA_ADVERTISED_PORT'] !== undefined;
   const defaultHost =
-    advertisesHostName(given) && service.networkMode !== 'host' ? (service.hostname ?? service.name) : 'localhost';
+    settings.advertisesHostName && service.networkMode !== 'host' ? (service.hostname ?? service.name) : 'localhost';
   const inContainer = containerListeners(given, defaultHost, hasOwnPort);
   const listeners = hostListeners(inContainer, service, given, surroundings);
   const configs = withAddresses(given, listeners);
@@ -204,14 +189,14 @@ export function readBroker(
     service: { ...service, ports: service.ports.filter(({ target }) => !served.has(target)) },
     given,
     configs: onHost,
-    clusterId: gathered.clusterId,
+    clusterId: settings.clusterId,
     listeners: usable,
-    topics: topicsToCreate(variables),
-    users: [...security.scramUsers, ...formattedUsers(service)],
+    topics: settings.topics,
+    users: [...settings.users, ...formattedUsers(service)],
     notes: [
       ...notes,
       ...variableNotes(variables, container, true, 'need --metrics-port'),
-      ...[gathered.notes, security.notes, jaas.notes].flat(),
+      ...[settings.notes.configs, settings.notes.security, jaas.notes].flat(),
       ...usable.flatMap(({ note }) => note ?? []),
     ],
   };

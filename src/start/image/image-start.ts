@@ -19,7 +19,6 @@ import { controllerStoreConfigs, mergeProperties, type Properties } from '../../
 import { formatAddress } from '../../adapters/http/index.ts';
 import { connectTcp } from '../../adapters/network/index.ts';
 import {
-  gatherConfigs,
   hasOwnCluster,
   propertiesText,
   readConfigFile,
@@ -34,11 +33,9 @@ import { thisContainer } from './container.ts';
 import { containerNotes, folderNotes, unreadFileNotes } from './container-notes.ts';
 import { namesFolder, withNamedFolder } from './default-folder.ts';
 import { writeImageState } from './image-state.ts';
-import { advertisesHostName, listenerConfigs } from './listener-configs.ts';
+import { containerSettings } from './container-settings.ts';
 import { refuseOtherQuorum } from './other-quorum.ts';
 import { queuedUsers } from './queued-users.ts';
-import { securityConfigs } from './security-configs.ts';
-import { topicsToCreate } from './topics-variable.ts';
 import { isForBitnami, resolveVariables, variableNotes, type Container, type Variables } from './variables.ts';
 import { findNeighbours, type Neighbour } from './zookeeper-neighbours.ts';
 
@@ -99,30 +96,24 @@ export class ImageStart {
 
   constructor(options: StartOptions, variables: Variables, container: Container, logger: Logger) {
     const file = typeof options.image === 'string' ? readConfigFile(options.image, 'the file') : undefined;
-    const { given } = gatherConfigs(options, variables, file?.properties);
-    const listeners = listenerConfigs(
-      variables,
-      given,
-      container,
-      options.secure === undefined ? 'PLAINTEXT' : 'SASL_SSL',
+    const settings = containerSettings(
+      { image: 'ottla', environment: variables, files: container, properties: file?.properties },
+      options,
     );
-    const security = securityConfigs(variables, given, container);
     this.#options = options;
     this.#variables = variables;
     this.#container = container;
     this.#logger = logger;
-    this.#defaults = mergeProperties(listeners.configs, security.configs, file?.properties ?? new Map());
-    this.#given = mergeProperties(this.#defaults, given);
-    // No other image has the flag --config, but with a file it may stand for the --override of kafka-server-start.
-    const ofVariables = gatherConfigs({ ...options, config: new Map() }, variables, listeners.configs).given;
-    this.#advertisesHostName = advertisesHostName(file === undefined ? ofVariables : this.#given);
+    this.#defaults = settings.defaults;
+    this.#given = settings.given;
+    this.#advertisesHostName = settings.advertisesHostName;
     const isOfCluster = ['voters', 'bootstrap.servers'].some((name) => this.#given.has(`controller.quorum.${name}`));
-    const users = [...security.scramUsers, ...queuedUsers(variables, container)];
-    this.contents = { topics: topicsToCreate(variables), users, isOfCluster };
+    const users = [...settings.users, ...queuedUsers(variables, container)];
+    this.contents = { topics: settings.topics, users, isOfCluster };
     this.#notes = [
       ...(file?.notes ?? []),
-      ...listeners.notes,
-      ...security.notes,
+      ...settings.notes.listeners,
+      ...settings.notes.security,
       ...unreadFileNotes(container, [options.image, options.properties]),
     ];
   }

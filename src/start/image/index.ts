@@ -2,9 +2,6 @@
 export { thisContainer } from './container.ts';
 export { clusterFolderNotes, ImageStart, openImage } from './image-start.ts';
 export { followController, writeImageState, writeProxyState } from './image-state.ts';
-export { advertisesHostName, listenerConfigs } from './listener-configs.ts';
-export { securityConfigs } from './security-configs.ts';
-export { topicsToCreate } from './topics-variable.ts';
 export {
   BITNAMI_CONFIG_FOLDERS,
   refuse,
@@ -13,3 +10,5 @@ export {
   type Container,
   type Variables,
 } from './variables.ts';
+export { containerSettings, effectiveVariables, namedConfigs } from './container-settings.ts';
+export { ignoredVariables, isKnownImage, partsOf, releaseOf, type ContainerDescription } from './description.ts';

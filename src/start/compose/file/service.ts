@@ -1,7 +1,7 @@
 /** A service after all files are merged: what its container gets. */
 import { join, posix } from 'node:path';
 import { decodeLeniently, diskFileSystem, isFileError, MAX_PORT, writePrivateFiles } from '../../../base/index.ts';
-import { refuse, type Variables } from '../../image/index.ts';
+import { refuse, type ContainerDescription, type Variables } from '../../image/index.ts';
 import { isAccessible } from '../../settings/index.ts';
 import { temporaryFolder } from '../../process/index.ts';
 import { commandWords, type Definition, type Mount } from './definition.ts';
@@ -17,15 +17,12 @@ export interface PublishedPort {
   readonly host: string | undefined;
 }
 
-export interface Service {
+export interface Service extends ContainerDescription {
   readonly name: string;
-  /** Empty for a service that is only built. */
-  readonly image: string;
   readonly isBuilt: boolean;
   readonly hostname: string | undefined;
   /** The names under which other containers reach it. */
   readonly aliases: readonly string[];
-  readonly environment: Variables;
   /** The names of the variables that it has only from an `env_file` of several services. */
   readonly sharedVariables: readonly string[];
   readonly ports: readonly PublishedPort[];

@@ -1,0 +1,71 @@
+/** A container as Compose, Testcontainers and Ottla's own image describe it, and what the name of its image says. */
+import { LATEST_RELEASE, RELEASES } from '../../server/index.ts';
+import type { Variables } from './variables.ts';
+
+export interface ContainerDescription {
+  /** With its tag. Empty for one that is only built. */
+  readonly image: string;
+  readonly environment: Variables;
+}
+
+const KAFKA_IMAGE =
+  /(^|\/)(apache\/kafka(-native)?|confluentinc\/(cp-(enterprise-)?kafka|cp-server|confluent-local)|bitnami\w*\/kafka|wurstmeister\/kafka|ottla)$/;
+/** A mirror can keep an image under its own path. Only Confluent uses these names. */
+const OF_CONFLUENT = /(^|\/)(cp-(enterprise-)?kafka|cp-server|confluent-local|cp-schema-registry)$/;
+
+export function partsOf(image: string): { readonly repository: string; readonly tag: string } {
+  const [, repository = '', tag = ''] = /^(.*?)(?::([^:/@]*))?(?:@.*)?$/.exec(image) ?? [];
+  const ofConfluent = OF_CONFLUENT.test(repository) ? `confluentinc/${repository.split('/').at(-1)}` : undefined;
+  return { repository: ofConfluent ?? repository, tag };
+}
+
+export const isKnownImage = ({ image }: ContainerDescription): boolean => KAFKA_IMAGE.test(partsOf(image).repository);
+
+/** The variables of Bitnami's image that a container with another known image has. That image ignores them. */
+export const ignoredVariables = (container: ContainerDescription): string[] =>
+  isKnownImage(container) && !/bitnami|ottla/.test(partsOf(container.image).repository)
+    ? Object.keys(container.environment).filter((name) => name.startsWith('KAFKA_CFG_'))
+    : [];
+
+/** The release of Apache Kafka in the image, as major and minor number. Undefined if the tag does not tell. */
+function releaseOfTag(container: ContainerDescription): readonly [number, number] | undefined {
+  const { repository, tag } = partsOf(container.image);
+  const [, ofStrimzi, minorOfStrimzi] = /strimzi\/kafka:.*kafka-(\d+)\.(\d+)/.exec(container.image) ?? [];
+  if (ofStrimzi !== undefined) return [Number(ofStrimzi), Number(minorOfStrimzi)];
+  if (!isKnownImage(container) || repository.endsWith('ottla')) return undefined;
+  // wurstmeister's tags begin with the version of Scala. Its last image has Kafka 2.8.
+  const isOfWurstmeister = repository.includes('wurstmeister');
+  const [, major, minor] =
+    /^(\d+)(?:\.(\d+))?/.exec(isOfWurstmeister ? tag.replace(/^2\.1\d-/, '') : tag)?.map(Number) ?? [];
+  if (major === undefined || minor === undefined) return isOfWurstmeister ? [2, 8] : undefined;
+  if (Number.isNaN(minor)) return major === 2 ? [2, 8] : major === 3 ? [3, 9] : undefined;
+  if (!repository.includes('confluentinc')) return [major, minor];
+  // Confluent Platform 7.0 has Kafka 3.0, 6.0 has 2.6, 5.0 has 2.0, 4.0 has 1.0, and 3.3 has 0.11.
+  if (major === 3) return [0, minor < 3 ? 10 : 11];
+  if (major === 6) return [2, minor + 6];
+  return major > 6 ? [major - 4, minor] : [major - 3, minor];
+}
+
+/**
+ * The value for `--as`, and a sentence if Ottla cannot imitate the release of the image.
+ * @param hasZooKeeper whether the broker uses ZooKeeper, which ended with Kafka 3.9
+ */
+export function releaseOf(
+  container: ContainerDescription,
+  hasZooKeeper: boolean,
+): { readonly release: string; readonly note?: string } {
+  const ofTag = releaseOfTag(container);
+  if (ofTag === undefined) {
+    const [release, { tag }] = [hasZooKeeper ? '3.9' : LATEST_RELEASE, partsOf(container.image)];
+    const isUnread = !container.image.includes('redpanda') && !isKnownImage(container) && /^v?\d+\.\d/.test(tag);
+    const note = `Ottla does not know which Apache Kafka the tag ${tag} of this image has, and imitates ${release}; --as chooses another`;
+    return { release, ...(isUnread && { note }) };
+  }
+  const wanted = ofTag.join('.');
+  if (RELEASES.includes(wanted)) return { release: wanted };
+  const release = ofTag[0] < 3 ? '2.8' : LATEST_RELEASE;
+  return {
+    release,
+    note: `the image has Apache Kafka ${wanted}; the nearest release that Ottla imitates is ${release}`,
+  };
+}
