@@ -8,13 +8,16 @@ import { openLogFile } from './log-file.ts';
 const RELAY_MS = 100;
 const CHUNK_BYTES = 64 * 1024;
 
+/** ASCII's record separator. It begins the lines of the new process that are only for its log. */
+export const DETAIL_MARK = '\x1e';
+
 /** What the new process sends when it needs its parent no more. */
 export interface ReadySignal {
   readonly text: string;
 }
 
 /**
- * Copies what the new process writes to stderr until it is ready or has ended, and resolves to its exit code or its signal.
+ * Copies what the new process writes to stderr, without details, until it is ready or has ended, and resolves to its exit code or its signal.
  * Rejects with FileError if it has failed, and its log has no room.
  * @param logPath gets its stderr. The file is removed, unless the new process has renamed it
  */
@@ -33,12 +36,17 @@ export function startInBackground(
     windowsHide: true,
   });
   let position = 0;
+  let isDetail = false;
   const relay = (): void => {
     const bytes = Buffer.allocUnsafe(CHUNK_BYTES);
     const count = readSync(log, bytes, 0, bytes.length, position);
     if (count === 0) return;
     position += count;
-    process.stderr.write(bytes.subarray(0, count));
+    for (const line of bytes.toString('latin1', 0, count).split(/(?<=\n)/)) {
+      isDetail ||= line.startsWith(DETAIL_MARK);
+      if (!isDetail) process.stderr.write(line, 'latin1');
+      if (line.endsWith('\n')) isDetail = false;
+    }
     relay();
   };
   const stopRelaying = every(systemClock, RELAY_MS, relay);

@@ -88,7 +88,7 @@ export { isSubnet, parseSubnet } from './subnet.ts';
 export { TurnLimit } from './turn-limit.ts';
 export { printable, printableLines } from './printable.ts';
 export { isBun } from './runtime.ts';
-export { startInBackground, type ReadySignal } from './background.ts';
+export { DETAIL_MARK, startInBackground, type ReadySignal } from './background.ts';
 export { appendTo, keepBounded, olderPartOf } from './log-file.ts';
 export { folderId, realPath } from './path-identity.ts';
 export { instantText, isInstant } from './instant.ts';

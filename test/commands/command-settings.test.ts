@@ -6,11 +6,14 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { StartOptions } from '../../src/start/settings/index.ts';
 import { readStartSettings } from '../../src/start/settings/start-settings.ts';
 
-const settings = (options: Partial<StartOptions>, environment: Record<string, string> = {}) =>
-  readStartSettings({ metrics: true, schemaRegistry: true, ...options }, environment);
+const settings = (options: Partial<StartOptions & { mode: 'server' }>, environment: Record<string, string> = {}) =>
+  readStartSettings({ mode: 'server', metrics: true, schemaRegistry: true, ...options }, environment);
 
 /** The listeners, each with its advertised address. */
-const listening = (options: Partial<StartOptions>, environment: Record<string, string> = {}): string[] =>
+const listening = (
+  options: Partial<StartOptions & { mode: 'server' }>,
+  environment: Record<string, string> = {},
+): string[] =>
   settings(options, environment).listeners.map(
     ({ name, host, port, advertised }) => `${name} ${host}:${port} ${advertised?.host}:${advertised?.port}`,
   );
@@ -87,7 +90,7 @@ describe('environment variables for a single node in a compose file', () => {
 });
 
 test('metrics are only available on this machine, unless --metrics-port or a config sets their address', () => {
-  const metrics = (options: Partial<StartOptions>, environment: Record<string, string> = {}) =>
+  const metrics = (options: Partial<StartOptions & { mode: 'server' }>, environment: Record<string, string> = {}) =>
     settings(options, environment).metrics.listener;
   const local = { host: 'localhost', hasTls: false, hasUsers: false };
   expect(metrics({})).toEqual({ ...local, port: 9404 });
@@ -106,7 +109,7 @@ test('metrics are only available on this machine, unless --metrics-port or a con
 });
 
 describe('the schema registry', () => {
-  const registry = (options: Partial<StartOptions>, environment: Record<string, string> = {}) =>
+  const registry = (options: Partial<StartOptions & { mode: 'server' }>, environment: Record<string, string> = {}) =>
     settings(options, environment).schemaRegistry;
 
   test('listens on port 8081 of this machine, and is optional there', () => {
@@ -146,7 +149,10 @@ describe('the schema registry', () => {
 });
 
 test('ottla.as and ottla.strict can be set by environment variables, configs and flags, in rising order of precedence', () => {
-  const releaseConfigs = (options: Partial<StartOptions>, environment: Record<string, string> = {}) => {
+  const releaseConfigs = (
+    options: Partial<StartOptions & { mode: 'server' }>,
+    environment: Record<string, string> = {},
+  ) => {
     const [properties = new Map<string, string>()] = settings(options, environment).config.layers.map(
       (layer) => layer.properties,
     );

@@ -161,6 +161,23 @@ describe('start --detach', () => {
     expect((await project.status()).state).toBe('running');
   });
 
+  test.each(['', '--brokers 2'])(
+    'prints its warnings and its ready message, and keeps the rest for the log: %s',
+    async (flags) => {
+      const project = new TestProject({});
+      const run = ottla(`${START} --topics orders -c log.retention.hour=1 ${flags}`.trim().split(' '), {
+        cwd: project.folder,
+      });
+      await once(run.process, 'close');
+      expect(run.output()).toContain('Ottla is ready');
+      expect(run.output()).toMatch(/warning: .*log\.retention\.hour\b/);
+      expect(run.output()).not.toMatch(/^\d\d:\d\d:\d\d (?!warning)/m);
+      const log = await project.output('logs');
+      expect(log).toMatch(/^\d\d:\d\d.*CreateTopics/m);
+      expect(log).not.toContain('\x1e');
+    },
+  );
+
   test('that is interrupted leaves nothing running', async () => {
     // Broker 2 waits for the file `go`, so that the start cannot be complete before the signal.
     const project = new TestProject({
@@ -170,7 +187,7 @@ describe('start --detach', () => {
     const env = { NODE_OPTIONS: `--require ${JSON.stringify(project.path('hold.cjs'))}` };
     const interrupted = ottla(`${START} --brokers 2`.split(' '), { cwd: project.folder, env });
     try {
-      await printed(interrupted, /registered as broker/);
+      await eventually(async () => expect(await project.output('logs')).toContain('registered as broker'), 60_000);
       interrupted.process.kill('SIGINT');
       await eventually(async () => expect(await project.output('logs')).toContain('the start was interrupted'));
     } finally {

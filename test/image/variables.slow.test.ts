@@ -31,12 +31,12 @@ function image(
   given: Variables,
   files: Readonly<Record<string, string>> = {},
   file: string | true = true,
-  flags: Partial<StartOptions> = {},
+  flags: Partial<StartOptions & { mode: 'server' }> = {},
 ): ImageStart {
   const container = containerWith(files);
   const logger = { debug() {}, info() {}, warn() {}, error() {} };
   return new ImageStart(
-    { metrics: true, schemaRegistry: true, image: file, ...flags },
+    { mode: 'server', metrics: true, schemaRegistry: true, image: file, ...flags },
     resolveVariables(given, container),
     container,
     logger,
@@ -251,7 +251,7 @@ test.each([
     for (const flags of [{ properties: fileWith(`log.dirs=${named}`) }, { config: new Map([['log.dir', named]]) }]) {
       let log = '';
       const variables = withNamedFolder(
-        { metrics: true, schemaRegistry: true, logLevel: 'info', ...flags },
+        { mode: 'server', metrics: true, schemaRegistry: true, logLevel: 'info', ...flags },
         { KAFKA_LOG_DIRS, IMAGE_DEFAULT_FOLDER },
         containerWith({ mounts: '/data /mnt' }),
         { debug() {}, info() {}, warn: (text) => void (log += text), error() {} },

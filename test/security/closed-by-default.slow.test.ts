@@ -52,7 +52,10 @@ describe('a listener', () => {
     ['', { image: true as const }, {}],
     ['localhost', {}, { KAFKA_LISTENERS: 'PLAINTEXT://localhost:9092' }],
   ])('has the host %j with %j and %j', (host, options, variables) => {
-    const { listeners } = readStartSettings({ metrics: false, schemaRegistry: false, ...options }, variables);
+    const { listeners } = readStartSettings(
+      { mode: 'server', metrics: false, schemaRegistry: false, ...options },
+      variables,
+    );
     expect(listeners.map((each) => each.host)).toEqual([host]);
   });
 
@@ -148,7 +151,7 @@ test('ssl.client.auth gets a warning for a listener with SASL that the user has 
       'ssl.client.auth': 'required',
     }),
   );
-  expect(readStartSettings({ metrics: false, schemaRegistry: false, config }, {}).notes).toContain(
+  expect(readStartSettings({ mode: 'server', metrics: false, schemaRegistry: false, config }, {}).notes).toContain(
     'ssl.client.auth does not apply to SASL_SSL, which has SASL: set listener.name.sasl_ssl.ssl.client.auth',
   );
 });

@@ -389,7 +389,7 @@ describe('with an authorizer, a subject has the rights of its topic', () => {
 
 test('invalid settings are refused', () => {
   const start = (name: string, value: string) => () =>
-    readStartSettings({ metrics: true, schemaRegistry: true, config: new Map([[name, value]]) }, {});
+    readStartSettings({ mode: 'server', metrics: true, schemaRegistry: true, config: new Map([[name, value]]) }, {});
   expect(start('ottla.metrics.authentication', 'yes')).toThrow(/is yes: it must be required or none/);
   expect(start('ottla.schema.registry.listener', 'ftp://a:1')).toThrow(/is ftp:\/\/a:1: it must be host:port/);
 });

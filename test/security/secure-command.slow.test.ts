@@ -105,7 +105,7 @@ test('the restart command of --brokers keeps an authorizer from the environment,
 test('--brokers passes the configs of --secrets on to its brokers', async () => {
   const secrets = propertiesFile(AUTHORIZER);
   const { forChildren } = await readClusterConfigs(
-    { brokers: 3, secrets, metrics: false, schemaRegistry: false },
+    { mode: 'server', brokers: 3, secrets, metrics: false, schemaRegistry: false },
     { logger: silentLogger, variables: process.env },
   );
   expect(forChildren.get('authorizer.class.name')).toContain('StandardAuthorizer');
@@ -114,12 +114,7 @@ test('--brokers passes the configs of --secrets on to its brokers', async () => 
 test('--brokers opens no address that a single node would not', async () => {
   const properties = propertiesFile('listeners=SSL://:7000,PLAINTEXT://localhost:7001');
   const { firstBroker, layout } = await readClusterConfigs(
-    {
-      brokers: 3,
-      properties,
-      metrics: true,
-      schemaRegistry: true,
-    },
+    { mode: 'server', brokers: 3, properties, metrics: true, schemaRegistry: true },
     { logger: silentLogger, variables: process.env },
   );
   expect(firstBroker.metrics.listener).toMatchObject({ host: 'localhost', port: 9404 });

@@ -1,5 +1,5 @@
 import { Command, InvalidArgumentError } from 'commander';
-import { diskFileSystem, olderPartOf, readFileIfThere, sleep, systemClock } from '../../base/index.ts';
+import { DETAIL_MARK, diskFileSystem, olderPartOf, readFileIfThere, sleep, systemClock } from '../../base/index.ts';
 import type { Project } from '../../start/project/index.ts';
 import { onProject } from './action.ts';
 
@@ -28,6 +28,9 @@ function bytesOf(path: string, from: number): Buffer {
   return (readFileIfThere(diskFileSystem, path) ?? Buffer.alloc(0)).subarray(from);
 }
 
+const print = (bytes: Buffer): void =>
+  void process.stdout.write(bytes.filter((byte) => byte !== DETAIL_MARK.charCodeAt(0)));
+
 async function logs(project: Project | undefined, { follow = false, tail = Infinity }: LogsOptions): Promise<number> {
   if ((await project?.running())?.isDetached === false)
     throw new Error('the broker of this project runs in the foreground, so its log is in its terminal');
@@ -39,17 +42,17 @@ async function logs(project: Project | undefined, { follow = false, tail = Infin
   const current = bytesOf(path, 0);
   let position = current.length;
   const lines = `${bytesOf(older, 0).toString()}${current.toString()}`.split(/(?<=\n)/);
-  process.stdout.write(lines.slice(Math.max(0, lines.length - tail)).join(''));
+  print(Buffer.from(lines.slice(Math.max(0, lines.length - tail)).join('')));
   for (let goesOn = follow; goesOn;) {
     await sleep(systemClock, FOLLOW_MS);
     goesOn = await project.hasProcesses();
     if (seen !== (seen = rotation())) {
-      process.stdout.write(bytesOf(older, position));
+      print(bytesOf(older, position));
       position = 0;
     }
     const added = bytesOf(path, position);
     position += added.length;
-    process.stdout.write(added);
+    print(added);
   }
   return 0;
 }

@@ -47,7 +47,7 @@ export interface RestoreOptions extends Pick<StartOptions, 'remoteStorage' | 'da
 /** `ottla restore` */
 export async function runRestore(options: RestoreOptions): Promise<void> {
   try {
-    const { given } = gatherConfigs({ ...options, metrics: true, schemaRegistry: true }, process.env);
+    const { given } = gatherConfigs(options, process.env);
     const variables = resolveVariables(given, { fs, environment: process.env });
     const { settings, problems, notes } = readRemoteStorage(variables.properties);
     if (variables.problems.length + problems.length > 0)

@@ -1,7 +1,8 @@
 import { Command, Option } from 'commander';
 import { repeatRuns, runWithBrokers } from '../../start/launch/index.ts';
 import { allowOption, checkKinds } from './finding-options.ts';
-import { launchOptions, startCommand, testKit } from './start-command.ts';
+import { groupFlags } from './help-groups.ts';
+import { startCommand, startOptions, testKit } from './start-command.ts';
 import { repeatOption } from './turbulence-options.ts';
 
 /** The flags of `start` that have other defaults here. */
@@ -25,7 +26,7 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
 };
 
 export function runCommand(): Command {
-  const command = new Command('run')
+  const command = groupFlags(new Command('run'))
     .description('run a command with a broker, whose addresses are in its environment variables')
     .usage('[options] -- <command...>')
     .argument('<command...>', 'the program and its arguments (docs/testing/run.md)');
@@ -55,11 +56,9 @@ export function runCommand(): Command {
     // Otherwise a flag such as --secure could take the program as its value.
     if (process.argv.at(-words.length - 1) !== '--')
       command.error('error: write -- before the command: ottla run -- npm test');
-    const launched = launchOptions(command);
+    const launched = startOptions(command, 'run');
     await checkKinds(command, launched.allowFindings);
     const { repeat = 1 } = command.opts<{ repeat?: number }>();
-    if (launched.updateBaseline === true && launched.findingsBaseline === undefined)
-      command.error('error: --update-baseline needs --findings-baseline FILE');
     const fails = launched.failOnFindings === true || launched.findingsBaseline !== undefined;
     if (repeat > 1 && launched.findingsJunit !== undefined && !fails)
       command.error(

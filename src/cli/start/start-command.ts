@@ -1,4 +1,5 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { UnusableConfigError } from '../../broker/index.ts';
 import { shellWord } from '../../base/index.ts';
 import {
   contentsSources,
@@ -6,7 +7,10 @@ import {
   DEFAULT_METRICS_PORT,
   DEFAULT_PORT,
   DEFAULT_REGISTRY_PORT,
-  type LaunchOptions,
+  resolveStart,
+  type Caller,
+  type StartFlags,
+  type StartOptions,
 } from '../../start/settings/index.ts';
 import {
   DEFAULT_SECURE_FOLDER,
@@ -20,6 +24,7 @@ import { LOG_FORMATS } from '../../start/process/index.ts';
 import { loadContents, readContents, warnOfDifferences } from '../../operations/contents/index.ts';
 import { consoleOptions, parsePort } from './console-options.ts';
 import { controlAddress, controlEndpoint, controlTokenOption } from './control-options.ts';
+import { groupFlags } from './help-groups.ts';
 import { proxyOptions } from './proxy-options.ts';
 import { topicsOption } from './topics-option.ts';
 import { faultsOption, turbulenceOption } from './turbulence-options.ts';
@@ -47,7 +52,7 @@ export function startCommand(): Command {
     'proxy-',
     'port for the HTTP proxy, such as 8082; 0 for any free one (default none)',
   );
-  return new Command('start')
+  return groupFlags(new Command('start'))
     .description('run a broker')
     .addOption(
       new Option('-d, --detach', 'run in the background, and return when clients can connect').conflicts(
@@ -83,9 +88,7 @@ export function startCommand(): Command {
       new Option(
         '--compose <file>',
         'start the Kafka of a compose file without Docker; may be repeated (docs/testing/compose.md)',
-      )
-        .argParser((file, before: readonly string[] = []) => [...before, file])
-        .conflicts(['port', 'brokers', 'controllers', 'from', 'secure', 'acls', 'image']),
+      ).argParser((file, before: readonly string[] = []) => [...before, file]),
     )
     .option(
       '--with-services',
@@ -183,61 +186,48 @@ export function startCommand(): Command {
           command.error('error: --on-request takes no other flags: each request has its own');
         return serveRequests({ readFlags, testKit, warnings: unknownVariables(process.env) });
       }
-      const options = launchOptions(command);
-      for (const name of ['turbulence', 'faults'] as const)
-        if (options[name] !== undefined && options.isTest !== true)
-          command.error(`error: --${name} is for tests: add --control 127.0.0.1:0, or use ottla run`);
-      // With both flags, the user has asked for a test broker.
-      const isForTests = options.startedBy !== undefined || (options.control !== undefined && options.memory === true);
-      const isKept = options.compose !== undefined && !isForTests;
-      return launch({ ...options, isKept }, testKit, unknownVariables(process.env));
+      return launch(startOptions(command, 'start'), testKit, unknownVariables(process.env));
     });
 }
 
 /** Undefined for flags with which the command would end at once. */
-function readFlags(flags: readonly string[]): LaunchOptions | undefined {
+function readFlags(flags: readonly string[]): StartOptions | undefined {
   const ignore = (): void => {};
   const command = startCommand().exitOverride().configureOutput({ writeOut: ignore, writeErr: ignore }).action(ignore);
   try {
-    return launchOptions(command.allowExcessArguments(false).parse(flags, { from: 'user' }));
+    return startOptions(command.allowExcessArguments(false).parse(flags, { from: 'user' }), 'start');
   } catch {
     return undefined;
   }
 }
 
 /** Ends the command if its flags contradict each other. */
-export function launchOptions(command: Command): LaunchOptions {
-  const options = command.opts<LaunchOptions>();
-  const ofConsole = command.options.find(
-    (option) => option.long?.startsWith('--console-') && command.getOptionValueSource(option.attributeName()) === 'cli',
+export function startOptions(command: Command, caller: Caller): StartOptions {
+  const flags = command.opts<StartFlags>();
+  // Their variables may be meant for another command.
+  const [ofConsole, ofProxy] = ['--console-', '--proxy-'].map((prefix) =>
+    command.options.find(
+      (each) => each.long?.startsWith(prefix) && command.getOptionValueSource(each.attributeName()) === 'cli',
+    ),
   );
-  if (options.console === false && ofConsole !== undefined)
+  if (flags.console === false && ofConsole !== undefined)
     command.error(`error: --no-console and ${ofConsole.long} contradict each other: use only one of them`);
-  const ofProxy = command.options.find(
-    (option) => option.long?.startsWith('--proxy-') && command.getOptionValueSource(option.attributeName()) === 'cli',
-  );
-  if ((options.proxyPort ?? options.compose) === undefined && ofProxy !== undefined)
+  if ((flags.proxyPort ?? flags.compose) === undefined && ofProxy !== undefined)
     command.error(`error: ${ofProxy.long} needs --proxy-port`);
-  if (options.withServices === true && options.compose === undefined)
-    command.error('error: --with-services needs --compose');
-  if (options.build === true && options.withServices !== true) command.error('error: --build needs --with-services');
   const control = controlEndpoint(command);
-  if (options.brokerPort !== undefined && (control === undefined || options.brokerPort.length !== options.brokers))
-    command.error('error: --broker-port needs --control, and must be given once for each of --brokers');
-  // The packages turn the registry off unless a test asks for it, which schemas in its contents do too.
-  const isRegistryForSchemas = options.startedBy !== undefined && !options.schemaRegistry;
   const given = command.options.filter(
     (option) =>
       option.long !== '--detach' && /^(cli|env)$/.test(command.getOptionValueSource(option.attributeName()) ?? ''),
   );
-  return {
-    ...(options.detach === true && { logFormat: 'text' }),
-    ...options,
-    givenFlags: new Map(given.map((option) => [option.long ?? '', command.getOptionValue(option.attributeName())])),
-    isRegistryForSchemas,
-    isTest: (control ?? options.compose) !== undefined,
-    ...(control && { control }),
-  };
+  const givenFlags = new Map(
+    given.map((option) => [option.long ?? '', command.getOptionValue(option.attributeName())]),
+  );
+  try {
+    return resolveStart({ ...flags, givenFlags, ...(control && { control }) }, caller);
+  } catch (error) {
+    if (!(error instanceof UnusableConfigError)) throw error;
+    return command.error(`error: ${error.message}`);
+  }
 }
 
 /** `npm start --port 9192` passes on only the number, and Apache Kafka's scripts take the properties file without a flag. */

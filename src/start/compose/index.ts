@@ -3,4 +3,6 @@ export { nodeFolders } from './data-folders.ts';
 export type { InitTarget } from './init-containers.ts';
 export { startServices } from './other-services.ts';
 export { overrideFile } from './override-file.ts';
-export { readCompose, type ComposeCluster, type Composition } from './read-compose.ts';
+export type { ComposeCluster } from './read-cluster.ts';
+export { readCompose, type Composition } from './read-compose.ts';
+export type { ComposeReport } from './report.ts';

@@ -85,10 +85,7 @@ export async function overrideFile(
     return {
       service,
       redpanda,
-      given: namedConfigs(
-        { environment: effectiveVariables(own), ...commandConfigs(own, []) },
-        { metrics: true, schemaRegistry: true },
-      ).given,
+      given: namedConfigs({ environment: effectiveVariables(own), ...commandConfigs(own, []) }).given,
     };
   });
   const clusters = [...Map.groupBy(members, (each) => clusterKey(each, members)).values()];

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { fc } from '../../../test/support/fast-check.ts';
 import type { Variables } from '../image/variables.ts';
-import type { StartOptions } from '../settings/start-options.ts';
+import { resolveStart, type ComposeOptions, type StartFlags } from '../settings/index.ts';
 import { interpolate, readEnvFile } from './file/interpolation.ts';
 import { readCompose, type Composition } from './read-compose.ts';
 import { UnusableConfigError } from '../../broker/index.ts';
@@ -15,7 +15,7 @@ afterAll(() => rmSync(root, { recursive: true }));
 interface Given {
   readonly files?: Readonly<Record<string, string | Buffer>>;
   readonly variables?: Variables;
-  readonly options?: Partial<StartOptions>;
+  readonly options?: Partial<StartFlags>;
 }
 
 function read(
@@ -31,8 +31,10 @@ function read(
   }
   const names = ['compose.yaml', ...Object.keys(files).filter((name) => name === 'override.yaml')];
   return readCompose(
-    names.map((name) => join(folder, name)),
-    { metrics: true, schemaRegistry: true, ...options },
+    resolveStart(
+      { metrics: true, schemaRegistry: true, compose: names.map((name) => join(folder, name)), ...options },
+      'start',
+    ) as ComposeOptions,
     variables,
   );
 }
@@ -173,7 +175,7 @@ services:
     expect(Object.entries(configsOf(composition)).filter(([name]) => !/listeners|ottla/.test(name))).toEqual([
       ['broker.rack', 'shop'],
     ]);
-    expect(composition.lines).toEqual([]);
+    expect(composition.report.lines).toEqual([]);
   });
 
   test('is refused if the variables of an env_file double forty times', async () => {
@@ -186,7 +188,7 @@ services:
 
   test('may have other services that are incomplete', async () => {
     const shop = { build: '.', env_file: 'missing.env', ports: ['${PORT:?}:${PORT}'] };
-    expect((await read({ kafka: kafka(), shop })).lines).toEqual([
+    expect((await read({ kafka: kafka(), shop })).report.lines).toEqual([
       'Left out: shop; to start them with Docker, add --with-services',
     ]);
   });
@@ -507,7 +509,7 @@ describe('the start tells of', () => {
       postgres: { environment: { POSTGRES_USER: 'kafka' } },
     });
     expect(composition.others).toMatchObject({ names: ['postgres', 'migrate'], completing: ['migrate'] });
-    expect(composition.lines[1]).toContain('need Kafka in a container: web, shop;');
+    expect(composition.report.lines[1]).toContain('need Kafka in a container: web, shop;');
   });
 
   test('the release in an image that is too old to imitate', async () => {
@@ -517,18 +519,18 @@ describe('the start tells of', () => {
   });
 
   test('an override file that it was not given', async () => {
-    expect((await read({ kafka: kafka() }, { files: { 'compose.override.yml': 'services: {}' } })).lines).toEqual([
-      expect.stringMatching(/^Not read: .*; to apply it, add --compose .*compose\.override\.yml$/),
-    ]);
+    expect(
+      (await read({ kafka: kafka() }, { files: { 'compose.override.yml': 'services: {}' } })).report.lines,
+    ).toEqual([expect.stringMatching(/^Not read: .*; to apply it, add --compose .*compose\.override\.yml$/)]);
   });
 
   test.each([
     [{ 'docker-compose.override.yaml': 'services: { db: { image: postgres } }' }, 'docker-compose.override.yaml'],
     [{ '.env': 'COMPOSE_FILE=compose.yaml:dev.yaml', 'dev.yaml': 'services: { db: { image: postgres } }' }, 'dev.yaml'],
   ])('the further file of docker compose up, which --with-services reads too: %j', async (files, name) => {
-    const { others, lines } = await read({ kafka: kafka() }, { files, options: { withServices: true } });
+    const { others, report } = await read({ kafka: kafka() }, { files, options: { withServices: true } });
     expect(others).toMatchObject({ names: ['db'], files: [expect.any(String), expect.stringContaining(name)] });
-    expect(lines.at(-1)).toMatch(/^Also read, as by docker compose: /);
+    expect(report.lines.at(-1)).toMatch(/^Also read, as by docker compose: /);
   });
 
   test('only the services that are built as clients of the address in a shared env_file', async () => {
@@ -573,7 +575,7 @@ describe('the start tells of', () => {
     expect(await read(withLevel('none'))).toMatchObject({ clusters: [{ compatibility: 'NONE' }], warnings: [] });
     await expect(read(withLevel('ful'))).rejects.toThrow('is FUL, which is no compatibility level');
     const without = await read(withLevel('none'), { options: { schemaRegistry: false } });
-    expect([takenOf(without), ...without.lines]).toEqual([
+    expect([takenOf(without), ...without.report.lines]).toEqual([
       'Taken: kafka (port 9092) as Apache Kafka 4.4',
       'Left out, because they need Kafka in a container: registry; see ottla compose-override',
     ]);

@@ -1,6 +1,6 @@
 /** The one place where the description of a container becomes the settings of its broker. */
 import { mergeProperties, type Properties } from '../../config/index.ts';
-import { gatherConfigs, type InitialContents, type StartOptions } from '../settings/index.ts';
+import { gatherConfigs, type ConfigFlags, type InitialContents, type StartOptions } from '../settings/index.ts';
 import { ignoredVariables, type ContainerDescription } from './description.ts';
 import { advertisesHostName, listenerConfigs } from './listener-configs.ts';
 import { securityConfigs } from './security-configs.ts';
@@ -37,7 +37,7 @@ export function effectiveVariables(container: ContainerDescription): Variables {
 /** Throws UnusableConfigError. */
 export function namedConfigs(
   { environment, properties, overrides = new Map() }: Omit<BrokerContainer, 'files' | 'image'>,
-  options: StartOptions,
+  options: ConfigFlags = {},
 ): ReturnType<typeof gatherConfigs> {
   return gatherConfigs(
     { ...options, config: mergeProperties(overrides, options.config ?? new Map()) },

@@ -1,7 +1,7 @@
 /** docker/bin/ottla passes its default for the data folder in KAFKA_LOG_DIRS, which outranks `--properties` and `log.dir`. */
 import { resolve } from 'node:path';
 import type { Logger } from '../../base/index.ts';
-import { gatherConfigs, type LaunchOptions } from '../settings/index.ts';
+import { gatherConfigs, type StartOptions } from '../settings/index.ts';
 import type { Container, Variables } from './variables.ts';
 
 /** The volume of the image. */
@@ -14,7 +14,7 @@ export const isIn = (folder: string, mount: string): boolean => `${resolve(folde
 
 /** Replaces the default with the folders that the flags name, unless that could lose data. Throws UnusableConfigError. */
 export function withNamedFolder(
-  options: LaunchOptions,
+  options: StartOptions,
   variables: Variables,
   container: Container,
   logger: Logger,

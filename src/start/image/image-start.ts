@@ -24,7 +24,6 @@ import {
   readConfigFile,
   readStartSettings,
   type InitialContents,
-  type LaunchOptions,
   type StartOptions,
   type StartSettings,
 } from '../settings/index.ts';
@@ -49,7 +48,7 @@ const ADVISED_PORT = 9190;
  * @param environment process.env, which gets the values from files and commands
  */
 export function openImage(
-  options: LaunchOptions,
+  options: StartOptions,
   environment: NodeJS.ProcessEnv,
   logger: Logger,
 ): ImageStart | undefined {

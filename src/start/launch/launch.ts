@@ -1,9 +1,12 @@
+import { DETACHED_VARIABLE } from '../project/index.ts';
 import { bootId, bootTimeMs, openFileLimit, systemClock, systemRandom } from '../../base/index.ts';
 import { useLightHttpClasses } from '../../adapters/http/index.ts';
 import { readComposePlan } from './plan/compose-plan.ts';
 import { openImage } from '../image/index.ts';
 import { finishStart } from './ending/finish-start.ts';
-import type { LaunchOptions } from '../settings/index.ts';
+import type { ReadyEvent } from './ending/ready-event.ts';
+import { readyOutput } from './ending/ready-message.ts';
+import type { StartOptions } from '../settings/index.ts';
 import { prepareStart, readStartPlan, type StartPlan } from './plan/start-plan.ts';
 import { exitWith, isUserError, openLog, Stopping } from '../process/index.ts';
 import { filesOfContents } from './project/inputs.ts';
@@ -29,13 +32,16 @@ import type { Host, Running, RunningBrokers, TestKit } from './runners/running.t
  * @param onReady starts a command of the user instead of printing the ready message
  */
 export async function launch(
-  options: LaunchOptions,
+  options: StartOptions,
   testKit: TestKit,
   warnings: readonly string[],
-  onReady?: (plan: StartPlan, running: RunningBrokers, stopping: Stopping, readyMessage: string) => void,
+  onReady?: (plan: StartPlan, running: RunningBrokers, stopping: Stopping, ready: ReadyEvent) => void,
 ): Promise<void> {
   const supervisor = findSupervisor();
-  const { logger, forBroker } = openLog(options, supervisor && { broker: supervisor.nodeId });
+  const { logger, forBroker } = openLog(
+    { ...options, marksDetails: DETACHED_VARIABLE in process.env },
+    supervisor && { broker: supervisor.nodeId },
+  );
   const stopping = new Stopping(logger, onReady !== undefined);
   supervisor?.onEnded(() => {
     if (options.secrets !== undefined) removeSecretsFile(options.secrets);
@@ -53,10 +59,7 @@ export async function launch(
     const contents = await testKit.readContents(options);
     const files = filesOfContents(contents);
     const input = { logger, variables: process.env, contents, container };
-    const { compose } = options;
-    const plan = await (compose === undefined
-      ? readStartPlan(options, input)
-      : readComposePlan(compose, options, input));
+    const plan = await (options.mode === 'compose' ? readComposePlan(options, input) : readStartPlan(options, input));
     if (options.check === true) return;
     registration?.planned(dataFoldersOf(plan));
     prepareStart(plan, logger);
@@ -72,18 +75,15 @@ export async function launch(
     };
     const host = { environment, logger, stopping, testKit, startedMs: 0 };
     const running = await run(plan, host);
-    let readyMessage: string | undefined;
-    const print = (message: string): void => {
-      readyMessage = message;
-      if (options.detach !== true) process.stdout.write(message);
-    };
-    const announce = (brokers: RunningBrokers, message: string): void =>
-      onReady === undefined ? print(message) : onReady(plan, brokers, stopping, message);
-    const { webConsole, proxyUrl } = await finishStart(plan, running, host, supervisor, announce, print);
-    if (readyMessage === undefined || stopping.isRequested) return;
-    const started = { plan, running, readyMessage, consoleUrl: webConsole?.url, proxyUrl, files };
+    let ready: ReadyEvent | undefined;
+    await finishStart(plan, running, host, supervisor, (event) => {
+      if (onReady !== undefined && 'brokers' in running) return onReady(plan, running, stopping, event);
+      ready = event;
+      if (options.detach !== true) process.stdout.write(readyOutput(event, options));
+    });
+    if (ready === undefined || stopping.isRequested) return;
     if ('brokers' in running) registration ??= await registerForeground(options, stopping);
-    if (registration !== undefined) recordReady(registration, options, started);
+    if (registration !== undefined) recordReady(registration, options, { plan, running, ready, files });
   } catch (error) {
     if (!isUserError(error)) throw error;
     exitWith(await withOccupant(error, options.compose !== undefined));
@@ -92,7 +92,7 @@ export async function launch(
 
 function run(plan: StartPlan, host: Host): Promise<Running> {
   if (plan.compose !== undefined) return runComposed(plan, plan.compose, host);
-  if (plan.options.isTest === true) return runControlled(plan, host);
+  if (plan.options.mode === 'test') return runControlled(plan, host);
   useLightHttpClasses();
   return plan.cluster === undefined ? runInProcess(plan, host) : runInChildren(plan, plan.cluster, host);
 }

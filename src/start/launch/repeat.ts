@@ -1,7 +1,7 @@
 /** `ottla run --repeat`: each run is a process of its own, so that it leaves nothing to the next one. */
 import { constants } from 'node:os';
 import { diskFileSystem, readFileIfThere, shellWord } from '../../base/index.ts';
-import { MAX_TURBULENCE_SEED, type LaunchOptions } from '../settings/index.ts';
+import { MAX_TURBULENCE_SEED, type StartOptions } from '../settings/index.ts';
 import { temporaryFolder, UserCommand } from '../process/index.ts';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
@@ -24,11 +24,7 @@ function commandOfRun(given: readonly string[], seed: number | undefined, words:
 }
 
 /** Runs this command again and again, with consecutive seeds. Exits with the code of the first run that fails. */
-export async function repeatRuns(
-  { turbulence }: LaunchOptions,
-  times: number,
-  words: readonly string[],
-): Promise<void> {
+export async function repeatRuns({ turbulence }: StartOptions, times: number, words: readonly string[]): Promise<void> {
   const own = process.argv.slice(1, -words.length - 1);
   let run: UserCommand | undefined;
   let received: NodeJS.Signals | undefined;

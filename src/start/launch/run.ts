@@ -1,7 +1,5 @@
 /** `ottla run`: a start whose ending runs a command of the user. */
 import { diskFileSystem, silentLogger } from '../../base/index.ts';
-import { metricsConfigs } from '../../metrics/index.ts';
-import { registryConfigs } from '../../schemas/registry/index.ts';
 import {
   clientVariables,
   listenersOf,
@@ -11,10 +9,11 @@ import {
   type Listeners,
 } from './ending/client-variables.ts';
 import { openEvidence, saveEvidence } from './ending/evidence.ts';
+import { readyMessage } from './ending/ready-message.ts';
 import { reportTurbulence } from './ending/report-turbulence.ts';
 import { launch } from './launch.ts';
-import { LOCAL_CONTROL, type ControlEndpoint, type LaunchOptions } from '../settings/index.ts';
-import { exitWith, isUserError, Stopping, temporaryFolder, UserCommand } from '../process/index.ts';
+import type { StartOptions } from '../settings/index.ts';
+import { exitWith, isUserError, isVerbose, Stopping, temporaryFolder, UserCommand } from '../process/index.ts';
 import { endFaults, runningCompose } from './project/running-compose.ts';
 import type { TestKit } from './runners/running.ts';
 import { readTestBrokerReports, RUN_VARIABLE, type SurroundingRun } from './plan/test-brokers.ts';
@@ -23,7 +22,7 @@ import { readTestBrokerReports, RUN_VARIABLE, type SurroundingRun } from './plan
 const OF_APPLICATION = /^(KAFKA_|SCHEMA_REGISTRY_|CLUSTER_ID$)/;
 
 /** Starts the brokers, runs the command, stops the brokers, and exits with the code of the command. */
-export async function runWithBrokers(given: LaunchOptions, words: readonly string[], testKit: TestKit): Promise<void> {
+export async function runWithBrokers(given: StartOptions, words: readonly string[], testKit: TestKit): Promise<void> {
   try {
     await run(given, words, testKit);
   } catch (error) {
@@ -32,7 +31,7 @@ export async function runWithBrokers(given: LaunchOptions, words: readonly strin
   }
 }
 
-async function run(given: LaunchOptions, words: readonly string[], testKit: TestKit): Promise<void> {
+async function run(given: StartOptions, words: readonly string[], testKit: TestKit): Promise<void> {
   const inherited = { ...process.env };
   // A compose file may refer to them, and its brokers do not read them.
   if (given.compose === undefined)
@@ -45,11 +44,11 @@ async function run(given: LaunchOptions, words: readonly string[], testKit: Test
       endFaults(service).then(() => code),
     );
   const { evidence } = given;
-  const options = { ...withDefaults(given), ...(evidence !== undefined && { copyLog: openEvidence(evidence) }) };
-  await launch(options, testKit, [], (plan, running, stopping, readyMessage) => {
+  const options = { ...given, ...(evidence !== undefined && { copyLog: openEvidence(evidence) }) };
+  await launch(options, testKit, [], (plan, running, stopping, ready) => {
     // Standard output belongs to the command.
-    if (isVerbose(options)) process.stderr.write(readyMessage);
-    else for (const line of running.composeLines ?? []) process.stderr.write(`ottla: ${line}\n`);
+    if (isVerbose(options)) process.stderr.write(readyMessage(ready));
+    else for (const line of ready.compose?.lines ?? []) process.stderr.write(`ottla: ${line}\n`);
     const report = running.watchFindings?.(options, running.further);
     const { command, folder } = startCommand(words, options, inherited, {
       ...runAddresses(plan, running),
@@ -66,7 +65,7 @@ async function run(given: LaunchOptions, words: readonly string[], testKit: Test
 /** Also returns the folder that gets the reports of the brokers which the command starts. */
 function startCommand(
   words: readonly string[],
-  { compose, clientVariables: setsVariables = true, as, strict, turbulence }: LaunchOptions,
+  { compose, clientVariables: setsVariables = true, as, strict, turbulence }: StartOptions,
   inherited: NodeJS.ProcessEnv,
   addresses: ClientAddresses & Listeners,
 ): { readonly command: UserCommand; readonly folder: string } {
@@ -78,25 +77,4 @@ function startCommand(
   diskFileSystem.makeDirectory(surrounding.folder);
   const env = { ...(setsVariables ? variables : inherited), [RUN_VARIABLE]: JSON.stringify(surrounding) };
   return { command: new UserCommand(words, env), folder: surrounding.folder };
-}
-
-const isVerbose = ({ logLevel }: LaunchOptions): boolean => logLevel === 'info' || logLevel === 'debug';
-
-/** Free ports, for this machine only, and no files that stay. A flag or config of the user takes precedence. */
-function withDefaults(options: LaunchOptions): LaunchOptions & { readonly control: ControlEndpoint } {
-  const { compose, config = new Map(), dataDir, metricsPort, schemaRegistry, secure } = options;
-  const hasFolder = dataDir !== undefined || config.has('log.dirs') || config.has('log.dir');
-  return {
-    ...(!hasFolder && { memory: true }),
-    ...(compose === undefined && !config.has('listeners') && { host: 'localhost', port: 0 }),
-    ...(compose === undefined && schemaRegistry && !config.has(registryConfigs.listener) && { schemaRegistryPort: 0 }),
-    control: LOCAL_CONTROL,
-    ...options,
-    isTest: true,
-    removesServices: !hasFolder,
-    auditLog: options.auditLog !== false && isVerbose(options),
-    metrics: options.metrics && (metricsPort !== undefined || config.has(metricsConfigs.listener)),
-    console: options.console !== false && (options.consolePort ?? options.consoleHost) !== undefined,
-    ...(secure === true && { secure: temporaryFolder() }),
-  };
 }

@@ -1,4 +1,5 @@
 import {
+  DETAIL_MARK,
   LogLevels,
   ROOT_LOGGER,
   systemClock,
@@ -14,12 +15,14 @@ export const LOG_FORMATS = ['text', 'json'] as const;
 type LogFormat = (typeof LOG_FORMATS)[number];
 
 export interface LogOptions {
-  readonly logLevel: LogLevel;
+  readonly logLevel?: LogLevel | undefined;
   readonly logFormat?: LogFormat;
   /** False with `--no-audit-log`. */
   readonly auditLog?: boolean;
   /** Gets the log too, as text, with the level info and the audit log even if stderr gets less. */
   readonly copyLog?: Print;
+  /** Whether lines below the level warn begin with `DETAIL_MARK`. */
+  readonly marksDetails?: boolean;
 }
 
 interface OpenedLog {
@@ -36,8 +39,10 @@ type Print = (text: string) => void;
  * @param print gets the lines instead of stderr
  */
 export function openLog(options: LogOptions, fields: LogFields = {}, print?: Print): OpenedLog {
-  const { logLevel, logFormat, auditLog = true, copyLog } = options;
-  const output = print ? lineLogger(print, logFormat ?? 'json', false, fields) : consoleLogger(logFormat, fields);
+  const { logLevel = 'info', logFormat, auditLog = true, copyLog } = options;
+  const output = print
+    ? lineLogger(print, logFormat ?? 'json', false, fields)
+    : consoleLogger(logFormat, fields, options.marksDetails);
   const shown = auditLog ? output : withoutAudit(output);
   const logger = copyLog === undefined ? shown : withCopy(shown, logLevel, lineLogger(copyLog, 'text', false, fields));
   const level = (copyLog === undefined || logLevel === 'debug' ? logLevel : 'info').toUpperCase() as LoggerLevel;
@@ -63,12 +68,16 @@ function withCopy(shown: Logger, lowestShown: LogLevel, copy: Logger): Logger {
 export function consoleLogger(
   format: LogFormat = process.stderr.isTTY ? 'text' : 'json',
   common: LogFields = {},
+  marksDetails = false,
 ): Logger {
   const { stderr } = process;
   // Ignore write errors: a closed terminal or pipe must not stop the broker.
   stderr.on('error', () => {});
   const hasColors = format === 'text' && stderr.isTTY && stderr.hasColors();
-  return lineLogger((text) => void stderr.write(text), format, hasColors, common);
+  const withMark = (mark: string): Logger =>
+    lineLogger((text) => void stderr.write(mark + text), format, hasColors, common);
+  const { debug, info } = withMark(marksDetails ? DETAIL_MARK : '');
+  return { ...withMark(''), debug, info };
 }
 
 function lineLogger(print: Print, format: LogFormat, hasColors: boolean, common: LogFields): Logger {
@@ -79,3 +88,5 @@ function lineLogger(print: Print, format: LogFormat, hasColors: boolean, common:
       print(line(level, message, { ...common, ...fields }, systemClock.now()));
   return { debug: log('debug'), info: log('info'), warn: log('warn'), error: log('error') };
 }
+
+export const isVerbose = ({ logLevel = 'info' }: LogOptions): boolean => logLevel === 'info' || logLevel === 'debug';

@@ -25,6 +25,7 @@ export type { ContentsTarget, InitialContents, ScramUser, ScriptResult } from '.
 export { CONFIGS_OF_ONE_NODE } from './one-node-configs.ts';
 export { propertiesText } from './properties-text.ts';
 export { refuseRemoteStorage } from './remote-storage.ts';
+export { resolveStart, type Caller } from './resolve-start.ts';
 export {
   contentsSources,
   DEFAULT_DATA_DIR,
@@ -35,10 +36,12 @@ export {
   MAX_TURBULENCE_SEED,
   proxyEndpointOf,
   wordsOf,
+  type ComposeOptions,
+  type ConfigFlags,
   type ConsoleFlags,
   type ControlEndpoint,
   type FindingFlags,
-  type LaunchOptions,
+  type StartFlags,
   type ListedNodes,
   type ProxyEndpoint,
   type StartOptions,

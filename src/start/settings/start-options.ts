@@ -1,4 +1,4 @@
-/** The input of the planner, named as the flags of `ottla start`, and their defaults. */
+/** What a user gives to a start (`StartFlags`), and what the planner gets (`StartOptions`). The names are those of the flags. */
 import type { Properties } from '../../config/index.ts';
 import type { HttpAddress } from '../../adapters/http/index.ts';
 import type { LogOptions } from '../process/index.ts';
@@ -67,31 +67,24 @@ export interface FindingFlags {
   readonly evidence?: string;
 }
 
-export interface StartOptions extends ConsoleFlags, FindingFlags {
+/** The flags that stand for broker configs. */
+export interface ConfigFlags {
+  readonly properties?: string;
+  readonly config?: Properties;
+  /** A properties file with the precedence of `config`. */
+  readonly secrets?: string;
+  readonly remoteStorage?: string | undefined;
+  /** The release of Apache Kafka whose APIs and versions are offered to clients. */
+  readonly as?: string | undefined;
+  /** The release of a project's own broker, for which neither a test nor its run has chosen one. */
+  readonly defaultAs?: string | undefined;
+  readonly strict?: true | undefined;
+}
+
+interface CommonFlags extends ConfigFlags, ConsoleFlags, LogOptions {
   readonly host?: string;
-  readonly port?: number;
-  /** The port of each broker of a test cluster, for ports that are not consecutive; 0 is a free one. */
-  readonly brokerPort?: readonly number[] | undefined;
-  /** Whether the brokers of a cluster in memory are numbered from 0, as those of Spring are. */
-  readonly idsFromZero?: true;
   readonly dataDir?: string | undefined;
   readonly memory?: true | undefined;
-  /** A data folder, of which the nodes get a copy in memory. */
-  readonly from?: string | undefined;
-  readonly remoteStorage?: string | undefined;
-  readonly properties?: string;
-  /** Compose files, of which later ones override earlier ones. */
-  readonly compose?: readonly string[];
-  /** Whether Compose starts the services of these files that do not need Kafka. */
-  readonly withServices?: boolean;
-  /** Whether Compose builds their images first. */
-  readonly build?: boolean;
-  /** Whether the containers that the start adds are removed at its end, instead of stopped. */
-  readonly removesServices?: boolean;
-  /** False with `--no-client-variables` of `ottla run`. */
-  readonly clientVariables?: boolean;
-  /** Instead of `brokers`. */
-  readonly nodes?: ListedNodes;
   readonly metricsPort?: number;
   /** False with `--no-metrics`. */
   readonly metrics: boolean;
@@ -103,55 +96,102 @@ export interface StartOptions extends ConsoleFlags, FindingFlags {
   readonly proxyHost?: string;
   readonly proxyOrigin?: readonly string[];
   readonly proxyAdvertisedUrl?: string;
+  /** YAML or JSON files with topics, records, users and groups. */
+  readonly contents?: readonly string[];
+  readonly topics?: readonly TopicFlag[];
+  readonly stopWithStdin?: true;
+  /** Whether the caller waits for the ready signal of this process, and then ends. */
+  readonly detach?: true;
+  readonly check?: boolean;
+  /** The values of the flags that the user has set, by their long names. */
+  readonly givenFlags?: ReadonlyMap<string, unknown>;
+  /** The package that has started the broker. It gets the ready event, and advice in its language. */
+  readonly startedBy?: 'python' | 'java' | 'go';
+  /** Gives the words for a flag in a front end that has no flags. */
+  readonly spelling?: (flag: string) => string;
+}
+
+/** What a compose file says itself. */
+interface NodeFlags {
+  readonly port?: number;
+  readonly brokers?: number | undefined;
+  /** Whether the brokers of a cluster in memory are numbered from 0, as those of Spring are. */
+  readonly idsFromZero?: true;
+  /** A data folder, of which the nodes get a copy in memory. */
+  readonly from?: string | undefined;
   /** A folder, or true for the default one. */
   readonly secure?: string | true;
   /** Whether users other than that of `secure` need ACLs. */
   readonly acls?: boolean;
-  readonly config?: Properties;
-  /** A properties file with the precedence of `config`. */
-  readonly secrets?: string;
-  /** The release of Apache Kafka whose APIs and versions are offered to clients. */
-  readonly as?: string | undefined;
-  /** The release of a project's own broker, for which neither a test nor its run has chosen one. */
-  readonly defaultAs?: string | undefined;
-  readonly strict?: true | undefined;
-  readonly stopWithStdin?: true;
-  /** Whether the caller waits for the ready signal of this process, and then ends. */
-  readonly detach?: true;
-  /** The values of the flags that the user has set, by their long names. */
-  readonly givenFlags?: ReadonlyMap<string, unknown>;
-  /** YAML or JSON files with topics, records, users and groups. */
-  readonly contents?: readonly string[];
-  readonly topics?: readonly TopicFlag[];
-  /** Whether schemas in the contents turn the registry on, because it is only off by default. */
-  readonly isRegistryForSchemas?: boolean;
-  /** The package that has started the broker. Advice is in its language. */
-  readonly startedBy?: 'python' | 'java' | 'go';
-  /** Whether the nodes run in the test kit: in one process, and with the defaults for tests. */
-  readonly isTest?: boolean;
-  /** Whether the nodes of a compose file keep a developer's records, although they run in the test kit. */
-  readonly isKept?: boolean;
-  /** Gives the words for a flag in a front end that has no flags. */
-  readonly spelling?: (flag: string) => string;
-  /** Address of the control API for tests. */
-  readonly control?: ControlEndpoint;
-  /** The seed. Only for a test, like `faults`. */
-  readonly turbulence?: number;
-  /** A JSON file with fault rules. */
-  readonly faults?: string;
-  readonly brokers?: number | undefined;
-  /** Only for a test with `brokers`; more than one also needs `memory`. */
-  readonly controllers?: number | undefined;
   /** Set by the entry point of the container image, to a mounted `server.properties` if there is one. */
   readonly image?: string | true;
   readonly writeProperties?: string;
-  readonly check?: boolean;
 }
 
-export type LaunchOptions = StartOptions & LogOptions;
+/** For nodes in the test kit, which share a process, a clock and the faults. */
+export interface KitFlags extends FindingFlags {
+  /** Address of the control API. */
+  readonly control?: ControlEndpoint;
+  /** The seed. */
+  readonly turbulence?: number;
+  /** A JSON file with fault rules. */
+  readonly faults?: string;
+  /** False with `--no-client-variables` of `ottla run`. */
+  readonly clientVariables?: boolean;
+}
+
+interface TestClusterFlags {
+  /** More than one needs `brokers` and `memory`. */
+  readonly controllers?: number | undefined;
+  /** The port of each broker, for ports that are not consecutive; 0 is a free one. */
+  readonly brokerPort?: readonly number[] | undefined;
+}
+
+interface ComposeFlags {
+  /** Compose files, of which later ones override earlier ones. */
+  readonly compose?: readonly string[];
+  /** Whether Compose starts the services of these files that do not need Kafka. */
+  readonly withServices?: boolean;
+  /** Whether Compose builds their images first. */
+  readonly build?: boolean;
+}
+
+/** In any combination. `resolveStart` checks it. */
+export type StartFlags = CommonFlags & NodeFlags & KitFlags & TestClusterFlags & ComposeFlags;
+
+type Without<Flags> = { readonly [Name in keyof Flags]?: never };
+
+interface Resolved extends CommonFlags {
+  /** Whether schemas in the contents turn the registry on, because it is only off by default. */
+  readonly isRegistryForSchemas?: boolean;
+}
+
+/** A node in this process, or a local cluster with a process for each broker. */
+interface ServerOptions extends Resolved, NodeFlags, Without<KitFlags & TestClusterFlags & ComposeFlags> {
+  readonly mode: 'server';
+}
+
+/** Nodes that a test controls. */
+interface TestOptions extends Resolved, NodeFlags, KitFlags, TestClusterFlags, Without<ComposeFlags> {
+  readonly mode: 'test';
+}
+
+/** The clusters of a compose file, which run in the test kit. */
+export interface ComposeOptions extends Resolved, KitFlags, ComposeFlags, Without<NodeFlags & TestClusterFlags> {
+  readonly mode: 'compose';
+  readonly compose: readonly string[];
+  /** Whether the records are a developer's, which no test may delete. */
+  readonly keepsData: boolean;
+  /** Whether the containers that the start adds are removed at its end, instead of stopped. */
+  readonly removesServices: boolean;
+  /** Set by the planner for a cluster of several brokers. */
+  readonly nodes?: ListedNodes;
+}
+
+export type StartOptions = ServerOptions | TestOptions | ComposeOptions;
 
 /** Names a flag in a message, in the words of the front end. */
-export const wordsOf = ({ spelling = String }: Pick<StartOptions, 'spelling'>): ((flag: string) => string) => spelling;
+export const wordsOf = ({ spelling = String }: Pick<StartFlags, 'spelling'>): ((flag: string) => string) => spelling;
 
 export const contentsSources = ({ contents = [], topics }: StartOptions): readonly ContentsSource[] =>
   topics === undefined ? contents : [...contents, { topics }];

@@ -35,6 +35,7 @@ import {
   DEFAULT_METRICS_PORT,
   DEFAULT_REGISTRY_PORT,
   wordsOf,
+  type ConfigFlags,
   type StartOptions,
 } from './start-options.ts';
 
@@ -78,7 +79,7 @@ export function readStartSettings(
   const nodeSettings = readSettingsOfAnyNode(completed, { wildcardHost });
   const say = wordsOf(options);
   const isVoter = nodeSettings.voter !== undefined || nodeSettings.candidate !== undefined;
-  if (options.isTest === true && isVoter) {
+  if (options.mode !== 'server' && isVoter) {
     const message = `${say('--control')} is for a single node: controller.quorum.voters must not name others, and it has no ottla.controller.store`;
     throw new UnusableConfigError([{ name: 'controller.quorum.voters', message }]);
   }
@@ -96,7 +97,7 @@ export function readStartSettings(
   }
   const { config } = nodeSettings;
   refuseRemoteStorage(nodeSettings.remoteStorage, options.memory === true ? undefined : config.get('log.dirs'), say);
-  if (options.isTest === true && config.isSet('process.roles') && config.get('process.roles').length === 1) {
+  if (options.mode !== 'server' && config.isSet('process.roles') && config.get('process.roles').length === 1) {
     const message = `${say('--control')} is for a single node: process.roles must be broker,controller`;
     throw new UnusableConfigError([{ name: 'process.roles', message }]);
   }
@@ -143,7 +144,7 @@ function zooKeeperNotes(given: Properties, environment: Readonly<Record<string, 
 
 /** Merges the configs from files, environment variables and flags. Throws UnusableConfigError for an unreadable file. */
 export function gatherConfigs(
-  options: StartOptions,
+  options: ConfigFlags & Partial<Pick<StartOptions, 'mode'>>,
   environment: Readonly<Record<string, string | undefined>>,
   defaults: Properties = new Map(),
 ): { readonly given: Map<string, string>; readonly clusterId: string | undefined; readonly notes: readonly string[] } {
@@ -165,13 +166,16 @@ export function gatherConfigs(
 const METADATA_PARTITIONS = 'rlmm.config.remote.log.metadata.topic.num.partitions';
 
 /** Sets the configs that options stand for. */
-function setChoices(given: Map<string, string>, options: StartOptions): void {
-  const { strict, remoteStorage, isTest } = options;
+function setChoices(given: Map<string, string>, options: Parameters<typeof gatherConfigs>[0]): void {
+  const { strict, remoteStorage, mode = 'server' } = options;
   const release = options.as ?? given.get(imitationConfigs.release) ?? options.defaultAs;
   if (release !== undefined) given.set(imitationConfigs.release, release);
   if (remoteStorage !== undefined) given.set(REMOTE_STORAGE, remoteStorage);
   if (strict === true) given.set(imitationConfigs.strict, 'true');
-  else if ((remoteStorage === 'memory' || (isTest && given.has(REMOTE_STORAGE))) && !given.has(METADATA_PARTITIONS))
+  else if (
+    (remoteStorage === 'memory' || (mode !== 'server' && given.has(REMOTE_STORAGE))) &&
+    !given.has(METADATA_PARTITIONS)
+  )
     given.set(METADATA_PARTITIONS, '1');
 }
 

@@ -2,7 +2,7 @@
 import * as v from 'valibot';
 import { MAX_PORT, silentLogger } from '../../base/index.ts';
 import { MAX_BROKERS, MAX_CONTROLLERS, prepareStart, readStartPlan, surroundingRun } from '../../start/launch/index.ts';
-import type { LaunchOptions } from '../../start/settings/index.ts';
+import { resolveStart, type StartFlags } from '../../start/settings/index.ts';
 import { imitationConfigs } from '../../server/index.ts';
 import {
   about,
@@ -91,7 +91,7 @@ async function settingsOf(options: TestClusterOptions, schema: Schema, defaultBr
   const { properties, credentials } = options.security === true ? await secure(usersOf(contents)) : {};
   if (credentials !== undefined) contents.push({ users: { [credentials.username]: credentials.password } });
   const warnings = { ...silentLogger, warn: (message: string) => warn(logger, message) };
-  const plan = await readStartPlan(startOptionsOf(options, defaultBrokers), {
+  const plan = await readStartPlan(resolveStart(flagsOf(options, defaultBrokers), 'kit'), {
     logger: warnings,
     variables: {},
     contents,
@@ -107,7 +107,7 @@ async function settingsOf(options: TestClusterOptions, schema: Schema, defaultBr
 }
 
 /** Like the flags with which the packages for other languages start a broker. */
-function startOptionsOf(options: TestClusterOptions, defaultBrokers: number | undefined): LaunchOptions {
+function flagsOf(options: TestClusterOptions, defaultBrokers: number | undefined): StartFlags {
   const { as, dataDir, from, brokers = defaultBrokers, controllers, remoteStorage = false } = options;
   const port = Number(options.port ?? 0);
   check(between(0, MAX_PORT), port, 'port');
@@ -132,9 +132,6 @@ function startOptionsOf(options: TestClusterOptions, defaultBrokers: number | un
     remoteStorage: remoteStorage === true ? 'memory' : remoteStorage || undefined,
     metrics: config.has(metricsConfigs.listener),
     schemaRegistry: config.has(registryConfigs.listener),
-    isRegistryForSchemas: true,
-    isTest: true,
     spelling: (flag) => SPELLINGS[flag] ?? `the option ${flag.slice(2)}`,
-    logLevel: 'warn',
   };
 }

@@ -7,7 +7,7 @@ import { readPropertiesFile, type Properties } from '../../../config/index.ts';
 import { DEFAULT_SECURE_FOLDER } from '../plan/secure-folder.ts';
 import type { RunningBrokers } from '../runners/running.ts';
 import type { StartPlan } from '../plan/start-plan.ts';
-import { clientAddresses } from './ready-message.ts';
+import { clientAddresses } from './ready-event.ts';
 
 export interface ClientAddresses {
   readonly bootstrapServers: string;

@@ -15,18 +15,12 @@ import type { Host, Running, RunningBrokers } from '../runners/running.ts';
 import type { StartPlan } from '../plan/start-plan.ts';
 import { foldersOnDisk } from '../plan/plan.ts';
 import { DEFAULT_SECURE_FOLDER } from '../plan/secure-folder.ts';
-import { clientAddresses, controllerReadyMessage, readyMessage } from './ready-message.ts';
+import { clientAddresses, controllerReadyEvent, readyEvent, type OpenTool, type ReadyEvent } from './ready-event.ts';
 import { startConsole, type StartedConsole } from './start-console.ts';
-import { proxyLines, startProxy } from './start-proxy.ts';
-
-/** What a start has opened beside its nodes. */
-export interface Opened {
-  readonly webConsole?: OpenConsole | undefined;
-  readonly proxyUrl?: string | undefined;
-}
+import { proxyWarnings, startProxy } from './start-proxy.ts';
 
 /**
- * Closes the nodes if a step fails.
+ * Resolves to the console, if it has opened one. Closes the nodes if a step fails.
  * @param supervisor gets a message instead of the user, if this process is a broker of a local cluster
  * @param onReady called when clients can connect
  */
@@ -35,49 +29,38 @@ export async function finishStart(
   running: Running,
   host: Host,
   supervisor: Supervisor | undefined,
-  onReady: (running: RunningBrokers, readyMessage: string) => void,
-  onControllerReady = (readyMessage: string): void => void process.stdout.write(readyMessage),
-): Promise<Opened> {
+  onReady: (ready: ReadyEvent) => void,
+): Promise<OpenConsole | undefined> {
   const { settings, container } = plan;
   const { logger, stopping, startedMs } = host;
   if (!('brokers' in running)) {
-    onControllerReady(controllerReadyMessage(plan, running.controllerPort, systemClock.elapsed() - startedMs));
+    onReady(controllerReadyEvent(plan, running.controllerPort, systemClock.elapsed() - startedMs));
     container?.started(settings, undefined);
     if (container !== undefined && running.hasProblem !== undefined)
       followController(process.env, running.hasProblem, { fs: diskFileSystem, clock: systemClock, logger });
-    return {};
+    return undefined;
   }
   const { single } = running;
   let webConsole: StartedConsole | undefined;
-  let proxy: ServedProxy | undefined;
   try {
     // Empty if the test kit has loaded them.
     const sources = plan.contents?.splice(0) ?? [];
     await loadContents(plan, sources, running, host);
-    if (stopping.isRequested) return {};
+    if (stopping.isRequested) return undefined;
     await compareContents(plan, sources, running, host);
     sources.length = 0;
     if (single !== undefined && supervisor !== undefined) supervisor.ready(single);
     else {
       if (single !== undefined) warnOfLowerMinIsr(single.image(), settings.config, logger);
-      proxy = await serveProxy(plan, running, host);
+      const proxy = await serveProxy(plan, running, host);
       webConsole = await startConsole(plan, running, logger);
-      onReady(
-        running,
-        await readyMessage(
-          plan,
-          running,
-          [...(proxy?.lines ?? []), ...(webConsole?.lines ?? [])],
-          systemClock.elapsed() - startedMs,
-        ),
-      );
+      onReady(await readyEvent(plan, running, { proxy, webConsole }, systemClock.elapsed() - startedMs));
     }
   } catch (error) {
     await webConsole?.close();
     await running.close();
     throw error;
   }
-  const opened = { webConsole, proxyUrl: proxy?.url };
   const { clusterId, config } = settings;
   // The plan of a cluster has the id of its folder.
   const keptId = single?.clusterId ?? plan.newClusterId;
@@ -86,7 +69,7 @@ export async function finishStart(
   if (single === undefined) {
     if (plan.options.image !== undefined)
       writeImageState(process.env, settings, running.brokers, { fs: diskFileSystem, logger });
-    return opened;
+    return webConsole;
   }
   container?.started(settings, single);
   // Without a file or this config, the advertised host is localhost.
@@ -96,20 +79,14 @@ export async function finishStart(
     (plan.options.properties !== undefined || config.isSet('advertised.listeners'))
   )
     void warnOfUnreachable(single, logger);
-  return opened;
-}
-
-interface ServedProxy {
-  readonly url: string;
-  /** For the ready message. */
-  readonly lines: readonly string[];
+  return webConsole;
 }
 
 async function serveProxy(
   { options, settings }: StartPlan,
   running: RunningBrokers,
   { stopping, logger }: Host,
-): Promise<ServedProxy | undefined> {
+): Promise<OpenTool | undefined> {
   const endpoint = proxyEndpointOf(options);
   if (endpoint === undefined) return undefined;
   let url = running.proxyUrl;
@@ -118,7 +95,7 @@ async function serveProxy(
     stopping.closeFirst(proxy);
     url = proxy.url;
   }
-  return { url, lines: proxyLines(endpoint, settings, running, url) };
+  return { url, warnings: proxyWarnings(endpoint, settings, running, url) };
 }
 
 type Sources = InitialContents['sources'];

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { silentLogger } from '../../../base/index.ts';
 import { readStartPlan } from '../plan/start-plan.ts';
+import { readyEvent } from './ready-event.ts';
 import { readyMessage } from './ready-message.ts';
 
 /** The message for these configs and open ports. */
@@ -14,7 +15,7 @@ async function lines(
     config.has('ottla.schema.registry.listener'),
   ];
   const plan = await readStartPlan(
-    { config, metrics, schemaRegistry, memory: true, logLevel: 'info' },
+    { mode: 'server', config, metrics, schemaRegistry, memory: true },
     { logger: silentLogger, variables: {} },
   );
   const openPorts = new Map(Object.entries(ports));
@@ -28,7 +29,7 @@ async function lines(
     openPorts,
     metricsPort: metrics ? 9404 : undefined,
   };
-  const message = await readyMessage(
+  const event = await readyEvent(
     plan,
     {
       single,
@@ -36,9 +37,10 @@ async function lines(
       request: () => Promise.reject(new Error()),
       registryPort: schemaRegistry ? 8081 : undefined,
     },
-    [],
+    {},
     250.4,
   );
+  const message = readyMessage(event);
   expect(message.endsWith('\n')).toBe(true);
   return message.trimEnd().split('\n');
 }

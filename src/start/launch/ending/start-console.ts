@@ -7,6 +7,7 @@ import type { RunningBrokers } from '../runners/running.ts';
 import type { StartPlan } from '../plan/start-plan.ts';
 import { httpRequiresSignIn } from '../../../broker/index.ts';
 import { hasSecurity } from './open-access.ts';
+import type { OpenTool } from './ready-event.ts';
 
 /** The port of Confluent's Control Center. With 8080, the broker would take the port of many applications. */
 export const DEFAULT_CONSOLE_PORT = 9021;
@@ -44,10 +45,7 @@ export async function listenForBrowsers(
   }
 }
 
-export interface StartedConsole extends OpenConsole {
-  /** For the ready message. */
-  readonly lines: readonly string[];
-}
+export type StartedConsole = OpenConsole & OpenTool;
 
 /** Rejects with ListenError only for an address that the user chose. */
 export async function startConsole(
@@ -68,7 +66,7 @@ export async function startConsole(
       !httpRequiresSignIn(settings.config, { ...endpoint, hasUsers: target().mechanisms !== undefined });
     const who = isLocal ? 'Programs on this machine' : 'Other machines';
     const warnings = isOpen ? [`${who} can use the console without signing in`] : [];
-    return { ...opened, lines: [...warnings, `The console is on ${opened.url}`] };
+    return { ...opened, warnings };
   } catch (error) {
     if (!(error instanceof ListenError) || (flags.consolePort ?? flags.consoleHost) !== undefined) throw error;
     logger.warn(`the broker runs without the console: ${error.message}`);

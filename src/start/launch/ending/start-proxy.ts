@@ -30,8 +30,7 @@ export async function startProxy(
   return listenForCallers({ ...endpoint, secure, target, logger });
 }
 
-/** For the ready message. */
-export function proxyLines(
+export function proxyWarnings(
   { host, port }: ProxyEndpoint,
   settings: NodeSettings,
   running: RunningBrokers,
@@ -42,5 +41,5 @@ export function proxyLines(
     (!isLoopback(host) || hasSecurity(settings)) &&
     !httpRequiresSignIn(settings.config, { host, port, hasTls: url.startsWith('https:'), hasUsers });
   const who = isLoopback(host) ? 'Programs on this machine' : 'Other machines';
-  return [...(isOpen ? [`${who} can use the HTTP proxy without signing in`] : []), `The HTTP proxy is on ${url}`];
+  return isOpen ? [`${who} can use the HTTP proxy without signing in`] : [];
 }

@@ -5,7 +5,7 @@
  * The process prints its port and a token. A package connects, and sends one line: the token, and JSON with `flags`, `variables` and `folder`.
  * The process answers `accepted`, and sends the broker's log. It stops the broker when the package closes its side of the connection.
  * - A connection that closes without `accepted` makes the package ask a new process.
- * - A connection that closes before the ready message makes it run a separate `ottla start`, which prints the reason of a failure. Only brokers
+ * - A connection that closes before the ready event makes it run a separate `ottla start`, which prints the reason of a failure. Only brokers
  *   in memory share a process, so the first attempt leaves no data that the second would find.
  * - After 30 seconds without a response, the package kills the process.
  */

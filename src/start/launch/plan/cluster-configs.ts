@@ -62,7 +62,7 @@ export async function readClusterConfigs(
   const first = brokerOfCluster(common, { nodeId: 1, folder: MEMORY_FOLDER }, layout.controller);
   const path = options.memory === true ? undefined : (options.dataDir ?? configuredFolder(given, options));
   // In a test, all brokers are in this process and can share a store in memory.
-  const inMemory = options.isTest !== true ? [] : undefined;
+  const inMemory = options.mode === 'server' ? [] : undefined;
   refuseRemoteStorage(first.remoteStorage, path === undefined ? inMemory : [path], wordsOf(options));
   if (ofSecurity !== undefined) refuseUndoneSecurity(first, options);
 
@@ -78,7 +78,7 @@ export async function readClusterConfigs(
   if (first.remoteStorage?.location.kind === 'folder' && given.get(REMOTE_STORAGE)?.trim())
     forChildren.set(REMOTE_STORAGE, first.remoteStorage.location.path);
   // Brokers in child processes log their warnings themselves.
-  const ofBrokers = options.isTest !== true ? [] : first.notes;
+  const ofBrokers = options.mode === 'server' ? [] : first.notes;
   const firstBroker = {
     ...first,
     clusterId,
@@ -126,10 +126,7 @@ function quorumNotes(ofUser: Properties, variables: NodeJS.ProcessEnv, flag: str
  * The configs of environment variables and of `--secrets`. Brokers get them as arguments, because the command that restarts one
  * runs in another shell, where it would start without an authorizer, for example.
  */
-function outsideOfArguments(
-  { metrics, schemaRegistry, secrets }: StartOptions,
-  variables: NodeJS.ProcessEnv,
-): [string, string][] {
-  const { given } = gatherConfigs({ metrics, schemaRegistry, ...(secrets !== undefined && { secrets }) }, variables);
+function outsideOfArguments({ secrets }: StartOptions, variables: NodeJS.ProcessEnv): [string, string][] {
+  const { given } = gatherConfigs(secrets === undefined ? {} : { secrets }, variables);
   return [...given].filter(([name]) => !BY_NODE.includes(name) && name !== registryConfigs.listener);
 }

@@ -18,18 +18,14 @@ import {
   refuseFile,
   serviceFolder,
   serviceFoldersIn,
-  type LaunchOptions,
+  type ComposeOptions,
 } from '../../settings/index.ts';
 import type { PlanInput } from './plan-input.ts';
 import { exitWith, isUserError } from '../../process/index.ts';
 import { completeOptions, readStartPlan, type StartPlan } from './start-plan.ts';
 
 /** Starts and changes nothing. Rejects with an error whose message is meant for the user. */
-export async function readComposePlan(
-  files: readonly string[],
-  given: LaunchOptions,
-  input: PlanInput,
-): Promise<StartPlan> {
+export async function readComposePlan(given: ComposeOptions, input: PlanInput): Promise<StartPlan> {
   const options = completeOptions(given, { ...input, variables: {} });
   const fixed = Object.values(CONFIGS_OF_ONE_NODE)
     .flat()
@@ -37,9 +33,10 @@ export async function readComposePlan(
   if (fixed !== undefined)
     refuse(`--config ${fixed}`, 'cannot be used with --compose: the file names the nodes, and --data-dir their folder');
   const { readCompose, nodeFolders } = await import('../../compose/index.ts');
-  const composition = await readCompose(files, options, input.variables);
+  const composition = await readCompose(options, input.variables);
   const { clusters } = composition;
-  const { host, dataDir, memory, strict, logLevel, schemaRegistry } = options;
+  const { mode, compose, keepsData, removesServices, host, dataDir, memory, strict, logLevel, schemaRegistry } =
+    options;
   const warnings = new Set([...composition.warnings, ...(dataDir === undefined ? [] : checkFolder(dataDir, clusters))]);
   const logger = { ...input.logger, warn: (text: string) => void warnings.add(text) };
   const plans: StartPlan[] = [];
@@ -48,7 +45,17 @@ export async function readComposePlan(
     const folders = root === undefined ? [] : nodeFolders(root, cluster.brokers, dataDir !== undefined);
     // The flags for further ports and for contents apply to the first cluster.
     const flags =
-      at === 0 ? options : { ...(host && { host }), strict, logLevel, schemaRegistry, memory, metrics: false };
+      at === 0
+        ? options
+        : {
+            ...{ mode, compose, keepsData, removesServices },
+            ...(host && { host }),
+            strict,
+            logLevel,
+            schemaRegistry,
+            memory,
+            metrics: false,
+          };
     const own = { logger, variables: {}, ...(at === 0 && input.contents && { contents: input.contents }) };
     const plan = await readStartPlan(optionsOf(cluster, flags, folders), own).catch((error: unknown) => {
       if (!(error instanceof UnusableConfigError)) throw error;
@@ -72,12 +79,12 @@ export async function readComposePlan(
     ...first,
     folders,
     newFolders: folders.filter((path) => !isAccessible(path)),
-    compose: { composition, others },
+    compose: { options, composition, others },
   };
 }
 
 /** @param folders those of the brokers, and then that of the controller; none for data in memory */
-function optionsOf(cluster: ComposeCluster, flags: LaunchOptions, folders: readonly string[]): LaunchOptions {
+function optionsOf(cluster: ComposeCluster, flags: ComposeOptions, folders: readonly string[]): ComposeOptions {
   const {
     host = 'localhost',
     metricsPort,
@@ -99,7 +106,7 @@ function optionsOf(cluster: ComposeCluster, flags: LaunchOptions, folders: reado
   });
   const [only] = brokers;
   return {
-    ...{ control: LOCAL_CONTROL, proxyHost: host, ...others, isTest: true, metrics: true, schemaRegistry: true },
+    ...{ control: LOCAL_CONTROL, proxyHost: host, ...others, metrics: true, schemaRegistry: true },
     ...(proxyPort !== undefined && { proxyPort }),
     ...(proxyOrigin !== undefined && { proxyOrigin }),
     ...(only !== undefined && brokers.length === 1

@@ -48,7 +48,7 @@ export function clusterLayout(
   const superUsers = readAuthorizerSettings(given).settings?.superUsers;
   const isOpen = superUsers === undefined && [...protocols.values()].every((each) => each === 'PLAINTEXT');
   // The nodes of a test reach each other in the process, without signing in.
-  if (isOpen || options.isTest === true)
+  if (isOpen || options.mode !== 'server')
     return { listeners, controller, configs: new Map([protocolMap(protocols)]), notes };
 
   const { interBrokerName } = readListeners(config).listeners;

@@ -45,14 +45,14 @@ export function refuseForCluster(
   count: number,
 ): void {
   // The options of tests have no other way to ask for metrics.
-  const chosen = BY_NODE.filter((name) => name !== metricsConfigs.listener || options.isTest !== true);
+  const chosen = BY_NODE.filter((name) => name !== metricsConfigs.listener || options.mode === 'server');
   const say = wordsOf(options);
   const problems = [
     ...chosen
       .filter((name) => options.config?.has(name))
       .map((name) => ({
         name,
-        message: `${say('--brokers')} chooses ${name} for each broker: leave out ${say('--config')} ${name}, or use ${options.isTest === true ? say('--port') : '--port, --host, --metrics-port'} and ${say('--data-dir')}`,
+        message: `${say('--brokers')} chooses ${name} for each broker: leave out ${say('--config')} ${name}, or use ${options.mode !== 'server' ? say('--port') : '--port, --host, --metrics-port'} and ${say('--data-dir')}`,
       })),
     ...REPLICATION_FACTORS.filter((name) => Number(given.get(name)) > count).map((name) => ({
       name,
@@ -69,21 +69,6 @@ export function refuseForCluster(
     ...portProblems(options, listeners, count, given),
   ];
   if (problems.length > 0) throw new UnusableConfigError(problems);
-}
-
-/** Throws UnusableConfigError, because several controllers on one machine share a store in the memory of the test kit. */
-export function refuseControllers(options: StartOptions): void {
-  const { controllers = 1, brokers, isTest, memory } = options;
-  if (controllers === 1 || (brokers !== undefined && isTest === true && memory === true)) return;
-  const say = wordsOf(options);
-  const message =
-    isTest !== true
-      ? '--controllers is for tests, and needs --brokers, --control and --memory. For a cluster that outlives any node, see ' +
-        'docs/operating/controllers.md'
-      : brokers === undefined
-        ? '--controllers needs --brokers, such as --brokers 3'
-        : `several controllers share a store in memory, which would not last as ${say('--data-dir')} does: use ${say('--memory')}`;
-  throw new UnusableConfigError([{ name: '--controllers', message }]);
 }
 
 /** Throws ListenError for the first port in use. Without this check, the brokers on other ports would start first. */

@@ -3,17 +3,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { silentLogger } from '../../../base/index.ts';
-import type { LaunchOptions } from '../../settings/start-options.ts';
+import type { StartOptions } from '../../settings/start-options.ts';
 import { prepareStart, readStartPlan, type StartPlan } from './start-plan.ts';
 
 let folder = '';
 beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'ottla-plan-'))));
 afterEach(() => rmSync(folder, { recursive: true }));
 
-const planOf = (options: Partial<LaunchOptions>): Promise<StartPlan> =>
+const planOf = (options: Partial<StartOptions & { mode: 'server' }>): Promise<StartPlan> =>
   readStartPlan(
     {
-      ...{ host: 'localhost', port: 0, metrics: false, schemaRegistry: false, logLevel: 'warn' },
+      mode: 'server',
+      ...{ host: 'localhost', port: 0, metrics: false, schemaRegistry: false },
       ...{ dataDir: join(folder, 'data'), secure: join(folder, 'keys'), ...options },
     },
     { logger: silentLogger, variables: {} },

@@ -22,14 +22,15 @@ import {
   refuseDynamicQuorum,
   refuseUnusableFolders,
   wordsOf,
-  type LaunchOptions,
+  type ComposeOptions,
+  type StartOptions,
   type ListedNodes,
   type StartSettings,
 } from '../../settings/index.ts';
 import { prepareClusterFolder, readClusterFolder } from './cluster-folder.ts';
 import { clusterNodes, singleNode, type Plan } from './plan.ts';
 import { checkPreloadedFolder } from './preloaded-folder.ts';
-import { refuseBusyPorts, refuseControllers } from './refusals.ts';
+import { refuseBusyPorts } from './refusals.ts';
 import { refuseUndoneSecurity, secureFolder, type SecureFolder } from './secure-folder.ts';
 import { listedNodes, testClusterNodes, testDefaults, withBrokerPorts } from './test-nodes.ts';
 import { withOptionsOfRun } from './test-brokers.ts';
@@ -38,7 +39,7 @@ import type { Contents } from '../../../operations/target/index.ts';
 
 export interface StartPlan extends Plan {
   /** The console, the control API and the contents are as the flags say. */
-  readonly options: LaunchOptions;
+  readonly options: StartOptions;
   /** Those of the only node, or of a cluster's first broker. */
   readonly settings: StartSettings;
   /** Undefined without `--brokers`. */
@@ -55,6 +56,7 @@ export interface StartPlan extends Plan {
 }
 
 export interface ComposeStart {
+  readonly options: ComposeOptions;
   readonly composition: Composition;
   /** The plans of the clusters after the first. */
   readonly others: readonly StartPlan[];
@@ -67,11 +69,11 @@ export interface StartInput extends PlanInput {
 }
 
 /** Adds what a surrounding run and the contents imply. */
-export const completeOptions = (given: LaunchOptions, input: PlanInput): LaunchOptions =>
+export const completeOptions = <Options extends StartOptions>(given: Options, input: PlanInput): Options =>
   withImpliedOptions(withOptionsOfRun(given), input);
 
 /** Logs the warnings, and changes nothing. Rejects with an error whose message is meant for the user. */
-export async function readStartPlan(given: LaunchOptions, input: StartInput): Promise<StartPlan> {
+export async function readStartPlan(given: StartOptions, input: StartInput): Promise<StartPlan> {
   return { ...(await planNodes(completeOptions(given, input), input)), contents: input.contents };
 }
 
@@ -83,22 +85,22 @@ export function prepareStart({ secure, options, folders: [folder], fs, isInMemor
     prepareClusterFolder(fs, folder, { count, logger, flag: wordsOf(options)('--brokers') });
 }
 
-async function planNodes(options: LaunchOptions, input: StartInput): Promise<StartPlan> {
-  const { brokers, from, memory: isInMemory = false } = options;
-  if (from !== undefined) return planPreloaded(from, options, input);
-  refuseControllers(options);
+async function planNodes(options: StartOptions, input: StartInput): Promise<StartPlan> {
+  const { memory: isInMemory = false } = options;
+  if (options.from !== undefined) return planPreloaded(options.from, options, input);
   const fs = isInMemory ? new MemoryFileSystem() : diskFileSystem;
-  if (options.nodes !== undefined) return { ...planListed(options.nodes, input), options, fs, isInMemory };
-  const planned = await (brokers === undefined
+  if (options.mode === 'compose' && options.nodes !== undefined)
+    return { ...planListed(options.nodes, input), options, fs, isInMemory };
+  const planned = await (options.brokers === undefined
     ? planNode(options, input, fs)
-    : planCluster({ ...options, brokers }, input, fs));
+    : planCluster({ ...options, brokers: options.brokers }, input, fs));
   return { ...planned, options, fs, isInMemory };
 }
 
 /** Plans for the folder on the disk, which changes nothing in a complete one, and then replaces the disk. */
 async function planPreloaded(
   path: string,
-  { from: _from, memory: _memory, ...options }: LaunchOptions,
+  { from: _from, memory: _memory, ...options }: StartOptions,
   input: StartInput,
 ): Promise<StartPlan> {
   const say = wordsOf(options);
@@ -106,22 +108,21 @@ async function planPreloaded(
     throw new UnusableConfigError([{ name: '--from', message: `${say('--from')} ${problem}` }]);
   };
   if (options.dataDir !== undefined) refuse(`keeps all data in memory: remove ${say('--data-dir')}`);
-  if (options.brokers !== undefined && options.isTest !== true) refuse('with --brokers needs --control');
-  if ((options.controllers ?? 1) > 1) refuse(`starts one controller: remove ${say('--controllers')}`);
+  if (options.brokers !== undefined && options.mode === 'server') refuse('with --brokers needs --control');
   const dataDir = resolve(path);
   checkPreloadedFolder(diskFileSystem, dataDir, options.brokers);
   const plan = await planNodes({ ...options, dataDir }, input);
   const fs = new MemoryFileSystem();
   // The test kit copies the folder of each node itself.
-  if (options.isTest !== true) copyTree({ files: diskFileSystem, path: dataDir }, { files: fs, path: dataDir });
+  if (options.mode === 'server') copyTree({ files: diskFileSystem, path: dataDir }, { files: fs, path: dataDir });
   return { ...plan, fs, isInMemory: true, isPreloaded: true };
 }
 
-async function planNode(options: LaunchOptions, input: StartInput, fs: FileSystem): Promise<Planned> {
+async function planNode(options: StartOptions, input: StartInput, fs: FileSystem): Promise<Planned> {
   const { container, logger, variables } = input;
   const secure = await secureFolder(options);
   const ofSecurity = (secure ?? input.security)?.properties;
-  const ofTest = options.isTest !== true ? new Map() : testDefaults(options);
+  const ofTest = options.mode === 'server' ? new Map() : testDefaults(options);
   const defaults = mergeProperties(ofTest, ofSecurity ?? new Map());
   await container?.chooseStore(defaults, () => secure?.write());
   const read = (machine: string): StartSettings =>
@@ -159,7 +160,7 @@ function planListed(listed: ListedNodes, { logger }: PlanInput): Planned {
 }
 
 async function planCluster(
-  options: LaunchOptions & { readonly brokers: number },
+  options: StartOptions & { readonly brokers: number },
   input: PlanInput,
   fs: FileSystem,
 ): Promise<Planned> {
@@ -182,7 +183,7 @@ async function planCluster(
           given.get('metadata.log.dir'),
         );
   return {
-    ...(options.isTest !== true
+    ...(options.mode === 'server'
       ? clusterNodes(common, folders, layout.controller)
       : withBrokerPorts(testClusterNodes(common, folders, options.controllers), options.brokerPort)),
     schemaRegistry: settings.schemaRegistry,

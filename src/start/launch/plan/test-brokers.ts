@@ -1,7 +1,7 @@
 /** How `ottla run` reaches the brokers that its command starts: a variable has the options, and a folder gets their reports. */
 import { diskFileSystem, holdProcess, sleep, systemClock } from '../../../base/index.ts';
 import { imitationConfigs } from '../../../server/index.ts';
-import type { LaunchOptions } from '../../settings/index.ts';
+import type { StartOptions } from '../../settings/index.ts';
 
 /** Has a `SurroundingRun` as JSON. The packages for other languages do not pass on variables that begin with `OTTLA_`. */
 export const RUN_VARIABLE = 'RUN_BY_OTTLA';
@@ -10,7 +10,7 @@ export const RUN_VARIABLE = 'RUN_BY_OTTLA';
 const END_MS = 5_000;
 const RECHECK_MS = 20;
 
-export interface SurroundingRun extends Pick<LaunchOptions, 'as' | 'strict'> {
+export interface SurroundingRun extends Pick<StartOptions, 'as' | 'strict'> {
   readonly folder: string;
   readonly turbulence?: number | undefined;
 }
@@ -33,8 +33,8 @@ export function surroundingRun(): SurroundingRun | undefined {
 }
 
 /** Gives a test broker the options of the surrounding run that its test has not set. */
-export function withOptionsOfRun(options: LaunchOptions): LaunchOptions {
-  const run = options.isTest === true ? surroundingRun() : undefined;
+export function withOptionsOfRun<Options extends StartOptions>(options: Options): Options {
+  const run = options.mode !== 'server' ? surroundingRun() : undefined;
   if (run === undefined) return options;
   const { as, strict, turbulence, config } = options;
   return {

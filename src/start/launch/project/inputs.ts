@@ -5,7 +5,7 @@ import { DIGEST, type Inputs } from '../../project/index.ts';
 import { isSecretConfig } from '../../../config/index.ts';
 import type { Contents } from '../../../operations/target/index.ts';
 import type { Composition } from '../../compose/index.ts';
-import type { LaunchOptions } from '../../settings/index.ts';
+import type { StartOptions } from '../../settings/index.ts';
 
 /** Larger files and folders are compared by their size and time. */
 const MAX_READ_BYTES = 1024 * 1024;
@@ -39,7 +39,7 @@ export const filesOfContents = (all: readonly Contents[]): string[] =>
     .flatMap(({ schemas = {}, records = {} }) => [...Object.values(schemas).flat(), ...Object.values(records)])
     .flatMap((part) => ('file' in part ? part.file : []));
 
-export function flagInputs({ givenFlags = new Map() }: LaunchOptions): Inputs {
+export function flagInputs({ givenFlags = new Map() }: StartOptions): Inputs {
   const entries = [...givenFlags].flatMap(([flag, value]): (readonly [string, string])[] => {
     if (flag === '--config')
       return [...(value as ReadonlyMap<string, string>)].map(([name, text]) => [
@@ -56,11 +56,11 @@ export function flagInputs({ givenFlags = new Map() }: LaunchOptions): Inputs {
 
 const FOR_DATA = /^--(compose|properties|data-dir|memory|from|config (metadata\.)?log\.dirs?)$/;
 
-export const dataFlagsOf = (options: LaunchOptions): Inputs =>
+export const dataFlagsOf = (options: StartOptions): Inputs =>
   Object.fromEntries(Object.entries(flagInputs(options)).filter(([flag]) => FOR_DATA.test(flag)));
 
 /** @param ofContents from `filesOfContents` */
-export function inputsOf(options: LaunchOptions, ofContents: readonly string[], composition?: Composition): Inputs {
+export function inputsOf(options: StartOptions, ofContents: readonly string[], composition?: Composition): Inputs {
   const { properties = [], contents = [], faults = [] } = options;
   const { definitions = [], mounted = [] } = composition?.sources ?? {};
   const paths = [properties, contents, faults, ofContents, mounted].flat().map((path) => realPath(resolve(path)));

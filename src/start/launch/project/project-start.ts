@@ -10,7 +10,6 @@ import {
   systemClock,
   type ReadySignal,
 } from '../../../base/index.ts';
-import { formatUrl } from '../../../adapters/http/index.ts';
 import {
   DETACHED_VARIABLE,
   differences,
@@ -30,7 +29,9 @@ import {
 import { listenerProtocol } from '../../../config/index.ts';
 import { refuse } from '../../image/index.ts';
 import { clientVariables, listenersOf, runAddresses } from '../ending/client-variables.ts';
-import { isAccessible, type LaunchOptions } from '../../settings/index.ts';
+import type { ReadyEvent } from '../ending/ready-event.ts';
+import { readyMessage } from '../ending/ready-message.ts';
+import { isAccessible, type StartOptions } from '../../settings/index.ts';
 import { printError, type Stopping } from '../../process/index.ts';
 import type { Running, TestKit } from '../runners/running.ts';
 import { nodeFoldersOf, type StartPlan } from '../plan/start-plan.ts';
@@ -43,9 +44,7 @@ const NOTE_AFTER_MS = 3_000;
 export interface Started {
   readonly plan: StartPlan;
   readonly running: Running;
-  readonly readyMessage: string;
-  readonly consoleUrl: string | undefined;
-  readonly proxyUrl: string | undefined;
+  readonly ready: ReadyEvent;
   /** From `filesOfContents`. */
   readonly files: readonly string[];
 }
@@ -62,23 +61,21 @@ export const joinProject = async (nodeId: number): Promise<void> => detachedProj
 const signalReady = (text: string, then = (): void => {}): void =>
   void process.send?.({ text } satisfies ReadySignal, then);
 
-const claim = (project: Project, options: LaunchOptions, stopping: Stopping): Promise<Registration | undefined> =>
+const claim = (project: Project, options: StartOptions, stopping: Stopping): Promise<Registration | undefined> =>
   register(project, { isDetached: options.detach === true, dataFlags: dataFlagsOf(options) }, () =>
     stopping.request('Stopping: ottla stop was called'),
   );
 
-export function recordReady(registration: Registration, options: LaunchOptions, started: Started): void {
+export function recordReady(registration: Registration, options: StartOptions, started: Started): void {
   registration.ready(serviceOf(options, started), dataFoldersOf(started.plan));
   if (options.detach !== true) return;
-  process.once('disconnect', () => process.stderr.write(started.readyMessage));
-  signalReady(started.readyMessage);
+  const message = readyMessage(started.ready);
+  process.once('disconnect', () => process.stderr.write(message));
+  signalReady(message);
 }
 
 /** For a start in the foreground. It goes on without a record if the project has a broker, or the user no home. */
-export async function registerForeground(
-  options: LaunchOptions,
-  stopping: Stopping,
-): Promise<Registration | undefined> {
+export async function registerForeground(options: StartOptions, stopping: Stopping): Promise<Registration | undefined> {
   const { control, image, startedBy, stopWithStdin } = options;
   // The brokers of tests run side by side in one folder.
   const isTestBroker = (control ?? startedBy ?? stopWithStdin) !== undefined || options.port === 0;
@@ -90,7 +87,7 @@ export async function registerForeground(
 
 /** For a detached start, before all else. Ends the process if the project has a broker already. */
 export async function registerDetached(
-  options: LaunchOptions,
+  options: StartOptions,
   stopping: Stopping,
   testKit: TestKit,
 ): Promise<Registration> {
@@ -135,11 +132,11 @@ function forgetClientVariables(service: ProjectService | undefined): void {
 }
 
 /** Reads the files of a start without planning it. Rejects as the planner does. */
-export async function askedInputs(options: LaunchOptions, testKit: TestKit): Promise<Inputs> {
+export async function askedInputs(options: StartOptions, testKit: TestKit): Promise<Inputs> {
   const files = filesOfContents(await testKit.readContents(options));
-  if (options.compose === undefined) return inputsOf(options, files);
+  if (options.mode !== 'compose') return inputsOf(options, files);
   const { readCompose } = await import('../../compose/index.ts');
-  return inputsOf(options, files, await readCompose(options.compose, options, process.env));
+  return inputsOf(options, files, await readCompose(options, process.env));
 }
 
 async function answerSecondCall({ service, pid, dataFolders }: ProjectRecord, asked: Inputs): Promise<never> {
@@ -156,7 +153,7 @@ async function answerSecondCall({ service, pid, dataFolders }: ProjectRecord, as
     'does not work',
     problems.map((line) => `  ${line}`),
   );
-  const text = `Ottla runs already, in process ${pid}\n${service?.readyMessage.replace(/ \(\d+ ms\)$/m, '')}`;
+  const text = `Ottla runs already, in process ${pid}\n${service?.readyMessage}`;
   return new Promise(() => signalReady(text, () => process.exit(0)));
 }
 
@@ -164,11 +161,13 @@ async function answerSecondCall({ service, pid, dataFolders }: ProjectRecord, as
 export const dataFoldersOf = (plan: StartPlan): string[] =>
   plan.isInMemory ? [] : (plan.cluster === undefined ? nodeFoldersOf(plan) : plan.folders).map(realPath);
 
-function serviceOf(options: LaunchOptions, started: Started): ProjectService {
-  const { plan, running, readyMessage, consoleUrl, proxyUrl, files } = started;
+function serviceOf(options: StartOptions, started: Started): ProjectService {
+  const { plan, running, ready, files } = started;
+  const { consoleUrl, proxyUrl, metricsUrls = [] } = ready;
+  const message = readyMessage({ ...ready, elapsedMs: undefined });
   const inputs = inputsOf(options, files, plan.compose?.composition);
   if (!('brokers' in running))
-    return { readyMessage, inputs, bootstrapServers: '', brokers: [], listeners: [], registries: [] };
+    return { readyMessage: message, inputs, bootstrapServers: '', brokers: [], listeners: [], registries: [] };
   const clusters = [running, ...(running.further ?? [])];
   const plans = [plan, ...(plan.compose?.others ?? [])];
   const brokers = clusters.flatMap((cluster, at) =>
@@ -180,15 +179,12 @@ function serviceOf(options: LaunchOptions, started: Started): ProjectService {
       return all.find(({ hasTls }) => !hasTls) ?? all.slice(0, 1);
     }),
   );
-  const { listener } = plan.settings.metrics;
   return {
-    readyMessage,
+    readyMessage: message,
     inputs,
     clusterId: running.clusterId,
     nodeFiles: nodeFoldersOf(plan).map((folder) => join(realPath(folder), 'meta.properties')),
-    metricsUrls: running.brokers.flatMap(({ metricsPort: port }) =>
-      listener === undefined || port === undefined ? [] : formatUrl({ ...listener, port }),
-    ),
+    metricsUrls,
     ...runAddresses(plan, running),
     ...listenersOf(running),
     proxyUrl,

@@ -10,7 +10,7 @@ import {
   type ProjectService,
 } from '../../project/index.ts';
 import { UnusableConfigError } from '../../../broker/index.ts';
-import type { LaunchOptions } from '../../settings/index.ts';
+import type { StartOptions } from '../../settings/index.ts';
 import { printError } from '../../process/index.ts';
 import type { TestKit } from '../runners/running.ts';
 import { flagInputs } from './inputs.ts';
@@ -22,7 +22,7 @@ const OF_COMMAND = /^--(no-client-variables|repeat|finding-kinds-file)$/;
 const say = (...lines: string[]): void => printError(new Error(lines.join('\n')));
 
 /** Undefined if no start has these files as they are now. Rejects with UnusableConfigError for a flag that its cluster does not have. */
-export async function runningCompose(options: LaunchOptions, testKit: TestKit): Promise<ProjectService | undefined> {
+export async function runningCompose(options: StartOptions, testKit: TestKit): Promise<ProjectService | undefined> {
   if (options.compose === undefined) return undefined;
   const flags = flagInputs(options);
   const [found] = await runningProjects(

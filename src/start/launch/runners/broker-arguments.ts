@@ -4,10 +4,10 @@ import { withPort } from '../../../adapters/http/index.ts';
 import { metricsConfigs } from '../../../metrics/index.ts';
 import { registryConfigs } from '../../../schemas/registry/index.ts';
 import type { ClusterConfigs } from '../plan/cluster-configs.ts';
-import type { LaunchOptions } from '../../settings/index.ts';
+import type { StartOptions } from '../../settings/index.ts';
 
 interface RunningCluster {
-  readonly options: LaunchOptions;
+  readonly options: StartOptions;
   readonly cluster: ClusterConfigs;
   /** `id@host:port` of the controller. */
   readonly voter: string;

@@ -9,12 +9,12 @@ import { nodeFoldersOf, type ComposeStart, type StartPlan } from '../plan/start-
 import { startNodes } from './controlled.ts';
 
 export async function runComposed(plan: StartPlan, compose: ComposeStart, host: Host): Promise<RunningBrokers> {
-  const { withServices, build, removesServices } = plan.options;
+  const { withServices, build, removesServices, keepsData } = compose.options;
   const { others: services } = compose.composition;
   if (withServices === true && services.names.length > 0) {
     const { startServices } = await import('../../compose/index.ts');
     const atEnd = (takeDown: () => void): void => host.stopping.atEnd?.(takeDown);
-    await startServices(services, { builds: build === true, removes: removesServices === true, atEnd });
+    await startServices(services, { builds: build === true, removes: removesServices, atEnd });
   }
   // Brokers would read the JAAS file that it names.
   delete process.env['KAFKA_OPTS'];
@@ -23,8 +23,7 @@ export async function runComposed(plan: StartPlan, compose: ComposeStart, host: 
   host.stopping.started({ failed, close: async () => (await starting).close() });
   const running = await starting;
   // In the test kit, a node whose disk has failed stays for the test.
-  if (plan.options.isKept === true)
-    for (const folder of nodeFoldersOf(plan)) watchFolder(plan.fs, systemClock, folder, fail);
+  if (keepsData) for (const folder of nodeFoldersOf(plan)) watchFolder(plan.fs, systemClock, folder, fail);
   return running;
 }
 
@@ -67,11 +66,16 @@ async function startClusters(
     const exists = (name: string): boolean => targets[at]?.image().topics.byName(name) !== undefined;
     return cluster.describe(all[at] ?? first, [...(result?.topics[at] ?? [])].filter(exists));
   });
+  const ofInit = result?.lines ?? [];
   return {
     ...first,
     close,
     further,
-    composeLines: [...taken, ...(result?.lines ?? []), ...composition.lines],
+    compose: {
+      ...composition.report,
+      lines: [...taken, ...ofInit, ...composition.report.lines],
+      omissions: [...ofInit, ...composition.report.omissions],
+    },
     hasHadClients: () => all.some((each) => each.hasHadClients?.()),
   };
 }

@@ -31,7 +31,7 @@ export function startNodes(
       startedBy: options.startedBy ?? 'command',
       turbulenceSeed: options.turbulence,
       faultsFile: options.faults,
-      isKept: options.isKept === true,
+      isKept: options.mode === 'compose' && options.keepsData,
       proxy: proxyEndpointOf(options),
     },
     options.control ?? LOCAL_CONTROL,

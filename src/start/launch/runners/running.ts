@@ -12,6 +12,7 @@ import type {
   ScriptResult,
   StartOptions,
 } from '../../settings/index.ts';
+import type { ComposeReport } from '../../compose/index.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Stoppable, Stopping } from '../../process/index.ts';
 import type { TestBrokerReport } from '../plan/test-brokers.ts';
@@ -56,8 +57,7 @@ export interface RunningBrokers extends Pick<Stoppable, 'close'> {
   /** The rules of `--faults` that have changed nothing. */
   readonly unusedFaults?: () => readonly string[];
   readonly hasHadClients?: () => boolean;
-  /** For the user: what was taken from a compose file, and what was left out. */
-  readonly composeLines?: readonly string[];
+  readonly compose?: ComposeReport;
   /** The other clusters of a compose file. */
   readonly further?: readonly RunningBrokers[];
   readonly consoleTarget: () => ConsoleTarget;

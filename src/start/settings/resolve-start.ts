@@ -1,0 +1,97 @@
+/** The one way from what a user gives to the options of the planner. */
+import { UnusableConfigError } from '../../broker/index.ts';
+import { metricsConfigs } from '../../metrics/index.ts';
+import { registryConfigs } from '../../schemas/registry/index.ts';
+import { isVerbose, temporaryFolder } from '../process/index.ts';
+import { LOCAL_CONTROL, wordsOf, type KitFlags, type StartFlags, type StartOptions } from './start-options.ts';
+
+/** `kit` is a test in this process. */
+export type Caller = 'start' | 'run' | 'kit';
+
+function refuse(name: string, problem: string): never {
+  throw new UnusableConfigError([{ name, message: `${name} ${problem}` }]);
+}
+
+/** Chooses the mode, and adds the caller's defaults. Throws UnusableConfigError for flags that do not fit together. */
+export function resolveStart(given: StartFlags, caller: Caller): StartOptions {
+  refuseLoneFlags(given);
+  const { compose, withServices, build, controllers, brokerPort, ...flags } =
+    caller === 'run' ? withDefaultsOfRun(given) : given;
+  const { control, turbulence, faults, startedBy } = flags;
+  // The packages turn the registry off unless a test asks for it, which schemas in its contents do too.
+  const isRegistryForSchemas = caller === 'kit' || (startedBy !== undefined && !flags.schemaRegistry);
+  const options = { ...(flags.detach && { logFormat: 'text' as const }), ...flags, isRegistryForSchemas };
+  if (compose !== undefined) {
+    const { port, brokers, from, secure, acls, image, idsFromZero, writeProperties, ...others } = options;
+    const hidden = { image, 'ids-from-zero': idsFromZero, 'write-properties': writeProperties };
+    for (const [name, value] of Object.entries({ port, brokers, controllers, from, secure, acls, ...hidden }))
+      if (value !== undefined) refuse('--compose', `cannot be used with --${name}`);
+    // With both flags, the user has asked for a test broker.
+    const isForTests = caller === 'run' || startedBy !== undefined || (control !== undefined && flags.memory === true);
+    return {
+      ...others,
+      mode: 'compose',
+      compose,
+      withServices: withServices === true,
+      build: build === true,
+      keepsData: !isForTests,
+      removesServices: caller === 'run' && !namesFolder(given),
+    };
+  }
+  const isTest = caller !== 'start' || control !== undefined;
+  if ((controllers ?? 1) > 1) refuseControllers(flags, isTest);
+  if (isTest) return { ...options, mode: 'test', controllers, brokerPort };
+  if ((turbulence ?? faults) !== undefined)
+    refuse(
+      faults === undefined ? '--turbulence' : '--faults',
+      'is for tests: add --control 127.0.0.1:0, or use ottla run',
+    );
+  return { ...(options as Omit<typeof options, keyof KitFlags>), mode: 'server' };
+}
+
+/** Flags that have no effect without another. */
+function refuseLoneFlags(flags: StartFlags): void {
+  const { compose, withServices, brokerPort } = flags;
+  if (withServices === true && compose === undefined) refuse('--with-services', 'needs --compose');
+  if (flags.build === true && withServices !== true) refuse('--build', 'needs --with-services');
+  if (brokerPort !== undefined && (flags.control === undefined || brokerPort.length !== flags.brokers))
+    refuse('--broker-port', 'needs --control, and must be given once for each of --brokers');
+  if (flags.updateBaseline === true && flags.findingsBaseline === undefined)
+    refuse('--update-baseline', 'needs --findings-baseline FILE');
+}
+
+/** Several controllers on one machine share a store in the memory of the test kit. */
+function refuseControllers(flags: StartFlags, isTest: boolean): void {
+  const say = wordsOf(flags);
+  if (!isTest)
+    refuse(
+      '--controllers',
+      'is for tests, and needs --brokers, --control and --memory. For a cluster that outlives any node, see docs/operating/controllers.md',
+    );
+  if (flags.from !== undefined) refuse(say('--from'), `starts one controller: remove ${say('--controllers')}`);
+  if (flags.brokers === undefined) refuse('--controllers', 'needs --brokers, such as --brokers 3');
+  if (flags.memory !== true)
+    refuse(
+      'several controllers',
+      `share a store in memory, which would not last as ${say('--data-dir')} does: use ${say('--memory')}`,
+    );
+}
+
+const namesFolder = ({ dataDir, config }: StartFlags): boolean =>
+  dataDir !== undefined || ['log.dirs', 'log.dir'].some((name) => config?.has(name));
+
+/** Free ports, for this machine only, and no files that stay. A flag or config of the user takes precedence. */
+function withDefaultsOfRun(flags: StartFlags): StartFlags {
+  const { compose, config = new Map(), metricsPort, schemaRegistry, secure } = flags;
+  return {
+    ...(!namesFolder(flags) && { memory: true }),
+    ...(compose === undefined && !config.has('listeners') && { host: 'localhost', port: 0 }),
+    ...(compose === undefined && schemaRegistry && !config.has(registryConfigs.listener) && { schemaRegistryPort: 0 }),
+    control: LOCAL_CONTROL,
+    ...flags,
+    auditLog: flags.auditLog !== false && isVerbose(flags),
+    metrics: flags.metrics && (metricsPort !== undefined || config.has(metricsConfigs.listener)),
+    console: flags.console !== false && (flags.consolePort ?? flags.consoleHost) !== undefined,
+    ...(secure === true && { secure: temporaryFolder() }),
+  };
+}
