@@ -137,6 +137,7 @@ export function startCommand(): Command {
         .argParser((text, before: readonly number[] = []) => [...before, parsePort(text)])
         .hideHelp(),
     )
+    .addOption(new Option('--ready-event', 'end the ready message with a line of JSON').hideHelp())
     .addOption(new Option('--ids-from-zero', 'with --brokers and --memory: the first node id is 0').hideHelp())
     .addOption(new Option('--default-as <release>', 'like --as, unless anything else names a release').hideHelp())
     .addOption(new Option('--secrets <file>', 'secret configs of a broker that --brokers starts').hideHelp())

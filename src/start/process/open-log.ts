@@ -74,18 +74,21 @@ export function consoleLogger(
   // Ignore write errors: a closed terminal or pipe must not stop the broker.
   stderr.on('error', () => {});
   const hasColors = format === 'text' && stderr.isTTY && stderr.hasColors();
-  const withMark = (mark: string): Logger =>
-    lineLogger((text) => void stderr.write(mark + text), format, hasColors, common);
-  const { debug, info } = withMark(marksDetails ? DETAIL_MARK : '');
-  return { ...withMark(''), debug, info };
+  const markOf = (level: LogLevel): string => (marksDetails && ['debug', 'info'].includes(level) ? DETAIL_MARK : '');
+  return lineLogger((text, level) => void stderr.write(markOf(level) + text), format, hasColors, common);
 }
 
-function lineLogger(print: Print, format: LogFormat, hasColors: boolean, common: LogFields): Logger {
+function lineLogger(
+  print: (text: string, level: LogLevel) => void,
+  format: LogFormat,
+  hasColors: boolean,
+  common: LogFields,
+): Logger {
   const line = format === 'json' ? jsonLine : textLine(hasColors);
   const log =
     (level: LogLevel) =>
     (message: string, fields: LogFields = {}): void =>
-      print(line(level, message, { ...common, ...fields }, systemClock.now()));
+      print(line(level, message, { ...common, ...fields }, systemClock.now()), level);
   return { debug: log('debug'), info: log('info'), warn: log('warn'), error: log('error') };
 }
 

@@ -105,8 +105,10 @@ interface CommonFlags extends ConfigFlags, ConsoleFlags, LogOptions {
   readonly check?: boolean;
   /** The values of the flags that the user has set, by their long names. */
   readonly givenFlags?: ReadonlyMap<string, unknown>;
-  /** The package that has started the broker. It gets the ready event, and advice in its language. */
+  /** The package that has started the broker. Advice is in its language. */
   readonly startedBy?: 'python' | 'java' | 'go';
+  /** Whether the ready message is followed by the event as JSON. */
+  readonly readyEvent?: true;
   /** Gives the words for a flag in a front end that has no flags. */
   readonly spelling?: (flag: string) => string;
 }

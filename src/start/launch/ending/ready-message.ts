@@ -21,8 +21,8 @@ export function readyMessage(ready: ReadyEvent): string {
 }
 
 /** A package gets the event after the text, which it keeps for the report of a failure. */
-export const readyOutput = (ready: ReadyEvent, { startedBy }: StartOptions): string =>
-  readyMessage(ready) + (startedBy === undefined ? '' : `${JSON.stringify(ready)}\n`);
+export const readyOutput = (ready: ReadyEvent, { readyEvent }: StartOptions): string =>
+  readyMessage(ready) + (readyEvent === undefined ? '' : `${JSON.stringify(ready)}\n`);
 
 function listenerLines({ kind, nodes, dataFolders, elapsedMs }: ReadyEvent): string[] {
   const data = `data in ${dataFolders.join(', ') || 'memory'}${elapsedMs === undefined ? '' : ` (${elapsedMs} ms)`}`;
