@@ -19,6 +19,7 @@ const LAYERS: Readonly<Record<string, number>> = {
   regex: 1,
   yaml: 1,
   'schema-json': 1,
+  'protobuf-files': 1,
   'object-store': 1,
   'quorum-store': 1,
   'remote-segments': 3,

@@ -196,7 +196,8 @@ function readFlags(flags: readonly string[]): StartOptions | undefined {
   const ignore = (): void => {};
   const command = startCommand().exitOverride().configureOutput({ writeOut: ignore, writeErr: ignore }).action(ignore);
   try {
-    return startOptions(command.allowExcessArguments(false).parse(flags, { from: 'user' }), 'start');
+    command.allowExcessArguments(false).parse(flags, { from: 'user' });
+    return command.getOptionValue('onRequest') === true ? undefined : startOptions(command, 'start');
   } catch {
     return undefined;
   }

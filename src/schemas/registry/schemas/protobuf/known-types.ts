@@ -1,3 +1,5 @@
+import { COMMON_TYPE_FILES } from '../../../protobuf-files/index.ts';
+
 /**
  * Types that a schema can use without a reference. Only their names are needed, because their content never changes.
  * confluent.Meta also has its fields, since normalization merges options of this type.
@@ -31,13 +33,6 @@ message FeatureSetDefaults { message FeatureSetEditionDefault {} }
 message SourceCodeInfo { message Location {} } message GeneratedCodeInfo { message Annotation { enum Semantic {} } }
 `;
 
-const GOOGLE_TYPE = `
-package google.type;
-enum CalendarPeriod {} message Color {} message Date {} message DateTime {} message TimeZone {} enum DayOfWeek {}
-message Decimal {} message Expr {} message Fraction {} message Interval {} message LatLng {} message Money {} enum Month {}
-message PhoneNumber { message ShortCode {} } message PostalAddress {} message Quaternion {} message TimeOfDay {}
-`;
-
 const CONFLUENT = `
 syntax = "proto3";
 package confluent;
@@ -55,8 +50,6 @@ extend .google.protobuf.EnumOptions { .confluent.Meta enum_meta = 1088; }
 extend .google.protobuf.EnumValueOptions { .confluent.Meta enum_value_meta = 1088; }
 `;
 
-const CONFLUENT_TYPE = 'package confluent.type; message Decimal {} message Variant {}';
-
-export const KNOWN_FILES = [GOOGLE_PROTOBUF, GOOGLE_TYPE, CONFLUENT, CONFLUENT_TYPE];
+export const KNOWN_FILES = [GOOGLE_PROTOBUF, CONFLUENT, ...COMMON_TYPE_FILES.values()];
 
 export const isKnownFile = (name: string): boolean => /^(google\/(protobuf|type)|confluent)\//.test(name);
