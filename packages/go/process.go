@@ -3,6 +3,7 @@ package ottla
 import (
 	"bufio"
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 	"os"
@@ -21,7 +22,6 @@ const keptLines = 200
 var stopLimit = 30 * time.Second
 
 var (
-	controlLine = regexp.MustCompile(`^Control API: (http://[^/]+)`)
 	// A shared process gives up a stop that takes too long, and goes on with its other brokers.
 	notStoppedLine = regexp.MustCompile(`(?m)^ottla: (the broker has not stopped .*)`)
 	// Variables of the application under test, which the broker would read as its own settings.
@@ -64,7 +64,7 @@ type process struct {
 }
 
 func startProcess(ctx context.Context, executable string, flags []string) (*process, error) {
-	fixed := []string{"start", "--control=127.0.0.1:0", "--stop-with-stdin", "--log-format=text", "--started-by=go"}
+	fixed := []string{"start", "--control=127.0.0.1:0", "--stop-with-stdin", "--log-format=text", "--started-by=go", "--ready-event"}
 	command := exec.Command(executable, append(fixed, flags...)...)
 	command.Env = slices.DeleteFunc(os.Environ(), func(variable string) bool {
 		return brokerVariable.MatchString(variable) && !strings.HasPrefix(variable, "OTTLA_CACHE_DIR=")
@@ -129,9 +129,9 @@ func (p *process) read(output io.Reader) {
 		if isReady {
 			continue
 		}
-		if found := controlLine.FindStringSubmatch(line); found != nil {
-			p.controlURL = found[1]
-		} else if isReady = strings.HasPrefix(line, "Ottla is ready"); isReady {
+		var ready struct{ Event, ControlURL string }
+		if isReady = json.Unmarshal([]byte(line), &ready) == nil && ready.Event == "ready"; isReady {
+			p.controlURL = ready.ControlURL
 			close(p.ready)
 		}
 	}

@@ -1,6 +1,5 @@
 """`pytest --ottla-compose`: the fixtures of pytest-docker, served by `ottla start --compose`."""
 
-import json
 import os
 import re
 from collections.abc import Iterator, Mapping
@@ -19,9 +18,8 @@ from ._warnings import OttlaWarning, warn
 class _Compose:
     """Replaces the object with which `Services` runs Docker Compose."""
 
-    def __init__(self, output: str, real: DockerComposeExecutor) -> None:
-        found = re.search(r"^Published: (.*)", output, re.MULTILINE)
-        self._ports: Mapping[str, Mapping[str, int]] = json.loads(found[1]) if found else {}
+    def __init__(self, published: Mapping[str, Mapping[str, int]], real: DockerComposeExecutor) -> None:
+        self._ports = published
         self._real = real
 
     def execute(self, subcommand: str, **options: Any) -> Any:
@@ -61,14 +59,15 @@ def docker_services(
         flags.append("--build")
     real = DockerComposeExecutor(docker_compose_command, files, docker_compose_project_name)
     process = Process(flags, variables=variables)
+    report = process.ready["compose"]
     try:
-        for line in re.findall(r"^(?:Left out|Not run|Failed|Stopped)\b.*", process.output, re.MULTILINE):
+        for line in report["omissions"]:
             warn(OttlaWarning(line))
         Broker(process, Control(process.control_port, process.ended)).report_warnings()
-        yield Services(_Compose(process.output, real))
+        yield Services(_Compose(report["published"], real))
     finally:
         process.stop()
         # Ottla only stops the containers. A file with Kafka alone needs no Docker.
-        if re.search(r"^Started with Compose: ", process.output, re.MULTILINE):
+        if report["started"]:
             for command in _commands(docker_cleanup):
                 real.execute(command)

@@ -1,5 +1,6 @@
 """The process of a broker."""
 
+import json
 import os
 import re
 import shutil
@@ -13,6 +14,7 @@ from contextlib import suppress
 from importlib.util import find_spec
 from pathlib import Path
 from tempfile import mkdtemp
+from typing import Any
 
 from ._control import OttlaError
 from ._shared import STOP_SECONDS, Connection, keeper, kill
@@ -83,6 +85,7 @@ class Process:
     ) -> None:
         """A broker with `variables` gets a process of its own."""
         fixed = ["--control=127.0.0.1:0", "--stop-with-stdin", "--log-format=text", "--started-by=python"]
+        fixed.append("--ready-event")
         self.keys = mkdtemp(prefix="ottla-") if is_secure else None
         """The folder of --secure."""
         self._delete_keys = weakref.finalize(self, _delete, self.keys, os.getpid())
@@ -92,7 +95,8 @@ class Process:
         can_share = variables is None
         if variables is None:
             variables = {name: value for name, value in os.environ.items() if not _SETTINGS.fullmatch(name)}
-        self.control_port = 0
+        self.ready: Mapping[str, Any] = {}
+        """The ready event of the start."""
         self._owner_pid: int | None = os.getpid()
         """None after `stop`."""
         self._is_ready = False
@@ -106,6 +110,10 @@ class Process:
                 self._delete_keys()
         if not self._is_ready:
             raise OttlaError(f"ottla did not start:\n{self.output}")
+
+    @property
+    def control_port(self) -> int:
+        return int(self.ready["controlUrl"].rpartition(":")[2])
 
     @property
     def is_running(self) -> bool:
@@ -156,11 +164,11 @@ class Process:
     def _read(self) -> None:
         with suppress(ConnectionError), self._channel.output as lines:
             for line in lines:
-                self._lines.append(line)
-                if control := re.match(r"Control API: http://127\.0\.0\.1:(\d+)", line):
-                    self.control_port = int(control[1])
-                elif line.startswith("Ottla is ready"):
+                if line.startswith('{"event":"ready"'):
+                    self.ready = json.loads(line)
                     self._is_ready = True
                     self._settled.set()
+                else:
+                    self._lines.append(line)
         self.ended.set()
         self._settled.set()

@@ -1,5 +1,8 @@
 package ottla;
 
+import com.grack.nanojson.JsonObject;
+import com.grack.nanojson.JsonParser;
+import com.grack.nanojson.JsonParserException;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -24,9 +27,8 @@ import java.util.stream.Stream;
 final class BrokerProcess {
     private static final int START_SECONDS = 120;
     private static final int KEPT_LINES = 200;
-    private static final List<String> FIXED_FLAGS =
-            List.of("--control=127.0.0.1:0", "--stop-with-stdin", "--log-format=text", "--started-by=java");
-    private static final Pattern CONTROL = Pattern.compile("Control API: (http://[^/]+)");
+    private static final List<String> FIXED_FLAGS = List.of(
+            "--control=127.0.0.1:0", "--stop-with-stdin", "--log-format=text", "--started-by=java", "--ready-event");
     /** A shared process gives up a stop that takes too long, and goes on with its other brokers. */
     private static final Pattern NOT_STOPPED = Pattern.compile("(?m)^ottla: (the broker has not stopped .*)");
     /** Variables of the application under test, which the broker would read as its own settings. */
@@ -43,7 +45,8 @@ final class BrokerProcess {
     private final CountDownLatch settled = new CountDownLatch(1);
     private volatile String controlUrl;
     private volatile String executable;
-    private volatile boolean isReady;
+    /** Null until the broker is ready. */
+    private volatile JsonObject ready;
     private volatile boolean isStopped;
     private volatile boolean isKilled;
 
@@ -86,11 +89,11 @@ final class BrokerProcess {
             Channel shared = mayShare ? SharedProcess.request(command, words, variables) : null;
             process = shared == null ? null : new BrokerProcess(shared, keys, follower);
             // A broker that ends before it is ready needs a process of its own, which also reports a failure.
-            if (process == null || process.follow() && !process.isReady) {
+            if (process == null || process.follow() && process.ready == null) {
                 process = new BrokerProcess(Channel.ofOwn(Channel.launch(command, words, variables)), keys, follower);
                 process.follow();
             }
-            if (process.isReady) {
+            if (process.ready != null) {
                 process.executable = command.get(command.size() - 1);
                 return process;
             }
@@ -118,6 +121,10 @@ final class BrokerProcess {
     /** Names the executable, or the address of a broker that another process has started. */
     String origin() {
         return executable == null ? controlUrl : executable;
+    }
+
+    JsonObject readyEvent() {
+        return ready;
     }
 
     String controlUrl() {
@@ -191,17 +198,17 @@ final class BrokerProcess {
     private void read() {
         try (BufferedReader output = channel.output()) {
             for (String line = output.readLine(); line != null; line = output.readLine()) {
-                keep(line);
-                follower.accept(line);
-                Matcher control = CONTROL.matcher(line);
-                if (control.lookingAt()) {
-                    controlUrl = control.group(1);
-                } else if (line.startsWith("Ottla is ready")) {
-                    isReady = true;
+                if (line.startsWith("{\"event\":\"ready\"")) {
+                    JsonObject event = JsonParser.object().from(line);
+                    controlUrl = event.getString("controlUrl");
+                    ready = event;
                     settled.countDown();
+                } else {
+                    keep(line);
+                    follower.accept(line);
                 }
             }
-        } catch (IOException error) {
+        } catch (IOException | JsonParserException error) {
             keep(error.toString());
         } finally {
             settled.countDown();

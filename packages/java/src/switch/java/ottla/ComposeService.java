@@ -1,5 +1,6 @@
 package ottla;
 
+import com.grack.nanojson.JsonObject;
 import java.io.File;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -13,10 +14,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -39,8 +38,6 @@ public final class ComposeService implements AutoCloseable {
     private final List<Integer> openPorts = new CopyOnWriteArrayList<>();
     /** The open ports that advertise another one, where a command could find a broker of the host. */
     private final List<Integer> misleadingPorts = new CopyOnWriteArrayList<>();
-    /** The ready message is read up to the end of its addresses. */
-    private final CompletableFuture<Void> announced = new CompletableFuture<>();
     private String listeners = "";
     private volatile BrokerProcess process;
     private Ottla ottla;
@@ -140,28 +137,33 @@ public final class ComposeService implements AutoCloseable {
         List<String> flags =
                 List.of("--compose=" + writeFile(program, variables), "--memory", "--no-metrics", "--no-console");
         releasePorts();
-        process = BrokerProcess.start(flags, false, Map.of(), output.andThen(this::read));
-        announced.orTimeout(Channel.stopSeconds, TimeUnit.SECONDS).join();
+        process = BrokerProcess.start(flags, false, Map.of(), output.andThen(this::logWarning));
+        read(process.readyEvent());
         ottla = new Ottla(process, new Control(process));
         RUNNING.add(ottla);
     }
 
-    private void read(String line) {
-        if (line.startsWith("Taken:")) {
-            announced.complete(null);
+    private void read(JsonObject ready) {
+        for (Object each : ready.getArray("nodes").getArray(0)) {
+            JsonObject listener = (JsonObject) each;
+            openPorts.add(listener.getInt("port"));
+            if (listener.has("advertised")) {
+                misleadingPorts.add(listener.getInt("port"));
+            }
         }
-        if (line.startsWith("Ottla is ready")) {
-            openPorts.addAll(portsIn(line));
-        } else if (line.startsWith("Clients of ")) {
-            misleadingPorts.add(portsIn(line).get(0));
-        } else if (line.matches("(Taken|Not \\w+):.*") || process == null && line.matches("(?i)\\S+ warn.*")) {
-            Level level = line.startsWith("Taken") ? Level.INFO : Level.WARNING;
-            System.getLogger("ottla").log(level, image + " is Ottla, by ottla-switch. " + line);
+        JsonObject report = ready.getObject("compose");
+        List<String> omissions = Json.texts(report, "omissions");
+        Json.texts(report, "lines").forEach(line -> log(omissions.contains(line) ? Level.WARNING : Level.INFO, line));
+    }
+
+    private void logWarning(String line) {
+        if (process == null && line.matches("(?i)\\S+ warn.*")) {
+            log(Level.WARNING, line);
         }
     }
 
-    private static List<Integer> portsIn(String line) {
-        return Pattern.compile(":(\\d+)[, ]").matcher(line).results().map(it -> Integer.valueOf(it.group(1))).toList();
+    private void log(Level level, String line) {
+        System.getLogger("ottla").log(level, image + " is Ottla, by ottla-switch. " + line);
     }
 
     private String writeFile(List<String> program, List<String> variables) throws IOException {
