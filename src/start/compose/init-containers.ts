@@ -2,7 +2,7 @@
 import { isLoopback } from '../../base/index.ts';
 import { refuse } from '../image/index.ts';
 import type { ContentsTarget, ScriptResult } from '../settings/index.ts';
-import { hostsIn, knownAnswer, OTHER_PRODUCER, runCommand, valuesOf } from './programs.ts';
+import { hostsIn, knownAnswer, OTHER_PRODUCER, refusedLine, runCommand, shortened, valuesOf } from './programs.ts';
 import { translateRpk } from './rpk.ts';
 import { UNKNOWN, type Answer, type Call } from './file/calls.ts';
 import { fileWith, type Service } from './file/service.ts';
@@ -30,7 +30,6 @@ export interface InitCluster extends InitTarget {
   readonly topics: Set<string>;
 }
 
-const MAX_COMMAND_CHARACTERS = 100;
 const MAX_LINES_OF_COMMAND = 10;
 const KAFKA_SCRIPT =
   /^kafka-(topics|configs|acls|console-producer|broker-api-versions|cluster|metadata-quorum|consumer-groups|get-offsets|features)$/;
@@ -140,7 +139,7 @@ export async function runInitCommand(
 
   const { status, skipped, refusal } = await runCommand(service, words, { run: answer, request, isRehearsal: false });
   if (refusal !== undefined) {
-    const problem = `the line \`${shortened(refusal.line)}\` ${refusal.reason}, so the later calls of Kafka's scripts are unknown`;
+    const problem = `${refusedLine(refusal)}, so the later calls of Kafka's scripts are unknown`;
     refuse(`${service.name}:`, [problem, ...notes, ADVICE].join('. '));
   }
   if (otherProducer !== undefined && isAwaited)
@@ -219,14 +218,4 @@ export function reaches(client: Service, addresses: string, services: readonly S
       (isLocal && (each.name === client.name || client.networkMode === `service:${each.name}`)) ||
       (isOnHost && (each.networkMode === 'host' || each.ports.some(({ port }) => ports.includes(port)))),
   );
-}
-
-/** Hides passwords, because the output may be the log of a CI job. */
-export function shortened(command: string): string {
-  const text = command
-    .replace(/(\\\n|\s)+/g, ' ')
-    .trim()
-    .replaceAll(UNKNOWN, '…')
-    .replace(/((?:pass|secret|token)\w*\W{0,2}[=: ] ?| -[pu] |Authorization: \w+ |:\/\/[^\s:/]+:(?=\S+@))\S+/gi, '$1…');
-  return text.length > MAX_COMMAND_CHARACTERS ? `${text.slice(0, MAX_COMMAND_CHARACTERS)}…` : text;
 }

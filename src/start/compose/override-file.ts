@@ -24,8 +24,8 @@ import {
   roleOf,
   type Member,
 } from './images.ts';
-import { reaches, shortened } from './init-containers.ts';
-import { mainCommand, mainTrace, traceOf, withTraces } from './programs.ts';
+import { reaches } from './init-containers.ts';
+import { mainCommand, mainTrace, shortened, traceOf, withTraces } from './programs.ts';
 import { readRedpanda } from './redpanda.ts';
 import { commandConfigs, dataMount, initScriptsOf } from './service-broker.ts';
 import type { Service } from './file/service.ts';

@@ -25,6 +25,7 @@ const SUCCEEDING =
   /^(ping|nslookup|getent|pg_isready|chmod|chown|chgrp|umask|ulimit|kill|sync|apk|apt|apt-get|yum|dnf|microdnf)$/;
 /** Programs that write records, and that Ottla does not have. */
 export const OTHER_PRODUCER = /\b(kafka-(avro|protobuf|json-schema)-console-producer|(kcat|kafkacat)(?= .*-P\b))/;
+const MAX_COMMAND_CHARACTERS = 100;
 const RANDOM_UUID = 'b3R0bGEtY29tcG9zZS1pZA';
 const NO_TRACE: Trace = {
   server: undefined,
@@ -116,15 +117,26 @@ export async function traceOf(service: Service, words: readonly string[]): Promi
   };
 }
 
-async function serverStart({ name, args, environment, read }: Call, service: Service): Promise<ServerStart> {
+async function serverStart({ name, args, environment, read, doubt }: Call, service: Service): Promise<ServerStart> {
   const file = name === 'kafka-server-start' ? args.find((word) => !word.startsWith('-')) : undefined;
   const entries = Object.entries(environment).filter(([, value]) => value?.includes(UNKNOWN) === false);
   const properties = file === undefined ? undefined : (await read(file))?.replace(new RegExp(`^${UNKNOWN}$`, 'gm'), '');
-  return { name, args, environment: { ...service.environment, ...Object.fromEntries(entries) }, properties };
+  return { name, args, doubt, environment: { ...service.environment, ...Object.fromEntries(entries) }, properties };
 }
 
 export const withTraces = (services: readonly Service[]): Promise<Service[]> =>
-  Promise.all(services.map(async (each) => ({ ...each, trace: await traceOf(each, mainCommand(each)) })));
+  Promise.all(
+    services.map(async (each) => {
+      const trace = await traceOf(each, mainCommand(each));
+      const doubts = [trace.server?.doubt ?? []]
+        .flat()
+        .map((doubt) => `${refusedLine(doubt)}, so the settings of its server are unknown. Give them as variables`);
+      return { ...each, trace, problems: [...each.problems, ...doubts] };
+    }),
+  );
+
+export const refusedLine = ({ line, reason }: NonNullable<Outcome['refusal']>): string =>
+  `the line \`${shortened(line)}\` ${reason}`;
 
 export const mainTrace = ({ trace = NO_TRACE }: Service): Trace => trace;
 
@@ -138,3 +150,13 @@ export const valuesOf = (args: readonly string[], ...flags: string[]): string[] 
 /** The hosts of a list of addresses, in lower case. */
 export const hostsIn = (addresses: string): string[] =>
   splitList(addresses.toLowerCase()).map((each) => each.replace(/^.*(:\/\/|@)/, '').replace(/(:\d+)?(\/.*)?$/, ''));
+
+/** Hides passwords, because the output may be the log of a CI job. */
+export function shortened(command: string): string {
+  const text = command
+    .replace(/(\\\n|\s)+/g, ' ')
+    .trim()
+    .replaceAll(UNKNOWN, '…')
+    .replace(/((?:pass|secret|token)\w*\W{0,2}[=: ] ?| -[pu] |Authorization: \w+ |:\/\/[^\s:/]+:(?=\S+@))\S+/gi, '$1…');
+  return text.length > MAX_COMMAND_CHARACTERS ? `${text.slice(0, MAX_COMMAND_CHARACTERS)}…` : text;
+}

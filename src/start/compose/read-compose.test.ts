@@ -326,6 +326,16 @@ describe('a broker', () => {
     expect(composition.clusters[0].users).toEqual([{ user: 'ann', password: 'tea', mechanism: 'SCRAM-SHA-512' }]);
   });
 
+  test.each(['more=(--override a=1)', 'sed -i y/1/2/ /broker'])(
+    'is refused if its start command has %s',
+    async (line) => {
+      const command = ['bash', '-c', `echo a=1 > /broker; ${line}; kafka-server-start /broker`];
+      await expect(read({ kafka: kafka({}, { command }) })).rejects.toThrow(
+        `kafka: the line \`${line}\` has a form that Ottla does not run`,
+      );
+    },
+  );
+
   test.each([
     [['records:/var/lib/kafka/data'], /ottla-volumes.volume\.records$/],
     [['./kafka:/bitnami'], /ottla-volumes.volume\.kafka$/],
@@ -424,7 +434,7 @@ describe('init commands', () => {
       'kafka-topics --create --topic x --bootstrap-server example.com:9092',
       "Not run: the commands of init for 'example.com:9092'",
     ],
-    ['if [ $$(uname) = 1 ]; then exit; fi', 'Not run: a line of init: if [ $(uname) = 1 ]'],
+    ['if [ $$(uname) = 1 ]; then exit; fi', 'Not run: a line of init: uname'],
     ['until [ -f /flag ]; do sleep 1; done', 'Stopped: the command of init'],
     ['echo a | kcat -b kafka:9092 -t a -P', 'Not written: the records of kcat in init. Put its'],
     ['exit 3', 'Failed: the command of init ended with code 3'],
@@ -439,7 +449,7 @@ describe('init commands', () => {
   test.each([
     [
       `if python3 new.py; then ${CREATE}; fi`,
-      /init: the line `if python3 new\.py; .*` needs the result of python3.*--contents/,
+      /init: the line `python3 new\.py` needs the result of python3.*--contents/,
     ],
     [
       'kafka-topics --list --bootstrap-server kafka:9092; exit 3',

@@ -2,8 +2,8 @@
 import { resolve } from 'node:path';
 import type { ComposeOptions } from '../settings/index.ts';
 import { isBroker } from './images.ts';
-import { shortened, skippedLines } from './init-containers.ts';
-import { mainTrace } from './programs.ts';
+import { skippedLines } from './init-containers.ts';
+import { mainTrace, shortened } from './programs.ts';
 import type { Service } from './file/service.ts';
 
 import { changesKafka } from './init-commands.ts';

@@ -13,6 +13,8 @@ export interface Call {
   readonly path: string;
   readonly args: readonly string[];
   readonly environment: Variables;
+  /** In a rehearsal: an earlier line that has run although its form is refused. */
+  readonly doubt?: Outcome['refusal'];
   /** Reads standard input. */
   readonly input: () => Buffer;
   /** Undefined for a file that is neither mounted nor written by the script. */
@@ -49,7 +51,7 @@ export interface Outcome {
 export const programName = (path: string): string => path.replace(/^.*\/|\.sh$/g, '');
 
 /** The call that starts the server of a container. */
-export interface ServerStart extends Pick<Call, 'name' | 'args' | 'environment'> {
+export interface ServerStart extends Pick<Call, 'name' | 'args' | 'environment' | 'doubt'> {
   /** The text of the file that `kafka-server-start` gets, if that is mounted or written by the command. */
   readonly properties: string | undefined;
 }

@@ -1,16 +1,21 @@
 /** Runs the script of a container in just-bash: in memory, without a network and without a process. */
-import { isUtf8 } from 'node:buffer';
 import { posix } from 'node:path';
-import { Bash, defineCommand, type ExecResult, type InMemoryFs, type ResolvedCommandContext } from 'just-bash/browser';
+import {
+  Bash,
+  defineCommand,
+  type CommandName,
+  type ExecResult,
+  type InMemoryFs,
+  type ResolvedCommandContext,
+} from 'just-bash/browser';
 import { shellWord } from '../../../base/index.ts';
 import { workingFolderOf, type Service } from '../file/service.ts';
-import { hasRoundedNumber, isTooLarge, testArguments } from './arithmetic.ts';
-import { BUILT_IN, CallSites, type Input, type Site } from './call-sites.ts';
+import { CallSites, type Site } from './call-sites.ts';
 import { programName, SHELL, UNKNOWN, WRAPPER, type Outcome, type Programs } from '../file/calls.ts';
 import { containerFiles } from './container-files.ts';
-import { decoded } from './syntax.ts';
-import { BY_ORDER } from './unordered.ts';
-import { correctedOutput, readsInput, respelled, UNSUPPORTED, UTILITIES, xargsCommands } from './utilities.ts';
+import { BUILT_IN, formsOfCall, NUMBER, refusalOf, UTILITIES } from './forms.ts';
+import type { Script } from './syntax.ts';
+import { readsInput, runUtility, xargsCommands } from './utilities.ts';
 
 /** What a program gets from its caller. */
 interface Process {
@@ -28,9 +33,13 @@ const LIMITS = { maxCommandCount: 1_000_000, maxLoopIterations: 100_000, maxCall
 const PATH = '/usr/local/bin:/usr/bin:/bin:/opt/bitnami/kafka/bin';
 const WRAPPER_ARGUMENT = /^(-|\d+(\.\d+)?[smh]?$|(KILL|TERM)$|\w+:\/\/|\w+=)/;
 const HEALTH_PAGE = /^\/?$|health|ready|live|status|ping/i;
-/** UTF-8 that was read as Latin-1, as just-bash does when it fills an array. */
+/** UTF-8 that was read as Latin-1, as just-bash does in `read`. */
 const UNDECODED = /[\xc2-\xc5\xce-\xd1][\x80-\xbf]|[\xe0-\xf4][\x80-\xbf]{2}/;
-const TOO_LARGE = 'calculates with a number that is invalid, or too large for the interpreter';
+const GARBLED = 'has letters outside ASCII that have passed through `read` or an array';
+const NO_SERVICE = 'needs the answer of a service that Ottla does not run';
+const TOO_LARGE = 'calculates with what is no number, or has more than 15 digits';
+/** Utilities that can change more than their output shows. */
+const WRITES = /^(sed|awk|sort|find|cp|mv|rm|tee|mkdir|touch)$/;
 const SUCCESS: ExecResult = { stdout: '', stderr: '', exitCode: 0 };
 
 /**
@@ -42,8 +51,6 @@ const PRELUDE = `__call() { local __status=$? __sites="\${__sites-} $1"; shift
   return; }
 __return() { return "$1"; }
 __without_errexit() { local __status=$?; set +e; return "$__status"; }
-__let() { eval "$(/bin/__as_arithmetic "$@")" && :; return; }
-__test() { eval "$(/bin/__as_test "$@")" && :; return; }
 __exec() { __call "$@"; exit; }`;
 
 export const interpret = (service: Service, words: readonly string[], programs: Programs): Promise<Outcome> =>
@@ -57,13 +64,12 @@ class Container {
   readonly #end = new AbortController();
   readonly #skipped = new Set<string>();
   readonly #scripts = new Set<string>();
-  readonly #input: Input = {};
-  /** The calls that have written records in a loop over an associative array. */
-  readonly #unordered = new Set<string>();
   /** The site of the latest call, after those that have led to it. */
   #stack: readonly Site[] = [];
   #isStrict = false;
   #outcome: Pick<Outcome, 'status' | 'refusal'> | undefined;
+  /** The first statement that a rehearsal has run although its form is refused. */
+  #doubt: Outcome['refusal'];
   /** Whether files that Ottla lacks are looked for, or only edited. */
   #ignoresFiles = false;
   #line = '';
@@ -107,29 +113,26 @@ class Container {
     const site = this.#stack.at(-1);
     const isStatusUsed = this.#isStrict || this.#stack.findLast(({ status }) => status !== 'caller')?.status === true;
     const isUsed = what === 'file' || this.#stack.some(({ output }) => output) || (what === 'result' && isStatusUsed);
-    const wait = this.#stack.findLast((each) => each.wait !== undefined)?.wait;
-    if (isUsed && wait?.canSkip === true && !wait.sites.some((each) => this.#sites.mayChange(each))) wait.isOver = true;
+    const { wait, endsWait } = this.#stack.findLast((each) => each.wait !== undefined) ?? {};
+    if (isUsed && endsWait === true) this.#endWait(wait);
     if (what === 'result' || (isUsed && wait?.isOver !== true)) this.#skipped.add(site?.line ?? this.#line);
     if (isUsed && wait?.isOver !== true && !this.#programs.isRehearsal) {
       // A redirection has no site of its own, and can feed the latest one.
       const hasChange = what === 'file' && (site === undefined || this.#sites.mayChange(site));
-      const isInArithmetic = this.#stack.some((each) => each.isInArithmetic);
-      this.#stop(undefined, hasChange || isInArithmetic || this.#hasChangeAhead(true) ? reason : undefined);
+      this.#stop(undefined, hasChange || this.#hasChangeAhead(true) ? reason : undefined);
     }
     return { ...SUCCESS, stdout: UNKNOWN };
   }
 
-  /** A program of just-bash does not use up its input, so the script stops where another would read the same again. */
+  #endWait(wait: Site['wait']): void {
+    if (wait?.sites.some((each) => this.#sites.mayChange(each)) === false) wait.isOver = true;
+  }
+
+  /** A program of just-bash does not use up its input, so only the sole command of a function or script may inherit one. */
   #take(bytes: string): Buffer {
-    const sites = this.#stack.slice(
-      Math.max(
-        this.#stack.findLastIndex(({ input }) => input !== undefined),
-        0,
-      ),
-    );
-    const input = sites[0]?.input ?? this.#input;
-    if (bytes !== '') input.reader ??= sites;
-    const isShared = sites.some((site, at) => site.sharesInput === true || site !== input.reader?.[at]);
+    const isShared = this.#stack
+      .slice(this.#stack.findLastIndex(({ hasInput }) => hasInput) + 1)
+      .some((site) => site.loop !== undefined || site.body.some((each) => each !== site && each.hasInput !== true));
     if (bytes !== '' && isShared && !this.#programs.isRehearsal)
       this.#stop(undefined, 'shares its standard input with `read`, a loop or another program, which Ottla cannot run');
     return Buffer.from(bytes, 'latin1');
@@ -148,7 +151,7 @@ class Container {
     const name = programName(path);
     if (/^(which|type|hash)$/.test(name) || (name === 'command' && args[0] === '-v'))
       return this.#find(args.at(-1) ?? '');
-    if (isUtility(path)) return this.#shell([path, ...args].map(shellWord).join(' '), [], process, false);
+    if (isUtility(path)) return this.#shell([path, ...args].map(shellWord).join(' '), [], process);
     if (SHELL.test(name)) return this.#startShell(args, process);
     if (WRAPPER.test(name)) return this.#startWrapped(name, args, process);
     if (name === 'xargs') return this.#xargs(args, process);
@@ -166,18 +169,11 @@ class Container {
     const writesRecords = /^(kafka-console-producer|rpk .*\bproduce)\b/.test([name, ...args].join(' '));
     const input = (): Buffer => this.#take(process.stdin());
     const passed = [...args, writesRecords ? input().toString() : ''].join();
-    if (!this.#programs.isRehearsal) {
-      if (UNDECODED.test(passed)) this.#stop(undefined, 'has garbled letters outside ASCII');
-      if (hasRoundedNumber(args.join(' '))) this.#stop(undefined, TOO_LARGE);
-      if (writesRecords && this.#stack.some(({ isUnordered }) => isUnordered)) {
-        if (this.#unordered.has(args.join())) this.#stop(undefined, BY_ORDER);
-        this.#unordered.add(args.join());
-      }
-    }
+    if (!this.#programs.isRehearsal && UNDECODED.test(passed)) this.#stop(undefined, GARBLED);
+    if (!this.#programs.isRehearsal && hasRoundedNumber(args.join(' '))) this.#stop(undefined, TOO_LARGE);
     if (this.#end.signal.aborted) return SUCCESS;
     const answer = await this.#programs.run({
-      ...{ name, path, args, environment: process.env },
-      input,
+      ...{ name, path, args, environment: process.env, input, doubt: this.#doubt },
       read: (file) => this.#read(file, process.cwd),
     });
     if (answer === undefined) return this.#unknown('result', `needs the result of ${name}, which Ottla cannot run`);
@@ -189,9 +185,8 @@ class Container {
 
   #sleep(): ExecResult {
     const { isRehearsal } = this.#programs;
-    const wait = this.#sites.waits[this.#stack.findLast((each) => each.wait !== undefined)?.wait?.id ?? -1];
     // A rehearsal has no cluster, which the loop may wait for.
-    if (isRehearsal && wait?.sites.some((each) => this.#sites.mayChange(each)) === false) wait.isOver = true;
+    if (isRehearsal) this.#endWait(this.#stack.findLast((each) => each.wait !== undefined)?.wait);
     if (this.#stack.some(({ mayRepeat }) => mayRepeat)) this.#sleeps++;
     if (this.#sleeps <= MAX_SLEEPS[isRehearsal ? 'rehearsal' : 'run']) return SUCCESS;
     return this.#stop(
@@ -217,8 +212,7 @@ class Container {
       .filter((word) => word.length > 1);
     const start = options.length === 0 ? '' : `set ${options.join(' ')}; `;
     if (flags.some((word) => /^-\w*c/.test(word))) return this.#shell(start + first, rest, process);
-    if (count < 0)
-      return this.#shell(start + this.#take(process.stdin()).toString(), [], { ...process, stdin: () => '' });
+    if (count < 0) return this.#unknown('file', 'reads a script from its standard input, which Ottla does not run');
     const text = await this.#read(first, process.cwd);
     return text === undefined || text.includes(UNKNOWN)
       ? this.#start([first, ...rest], process)
@@ -238,179 +232,116 @@ class Container {
 
   async #xargs(args: readonly string[], process: Process): Promise<ExecResult> {
     const commands = xargsCommands(args, this.#take(process.stdin()).toString());
-    if (commands === undefined) return this.#unknown('file', 'has a form of xargs that Ottla lacks');
-    const all = { ...SUCCESS };
-    const stack = this.#stack;
-    for (const words of commands) {
-      if (this.#end.signal.aborted) break;
-      this.#stack = stack;
-      const { stdout, stderr, exitCode } = await this.#start(words, { ...process, stdin: () => '' });
-      Object.assign(
-        all,
-        { stdout: all.stdout + stdout, stderr: all.stderr + stderr },
-        exitCode !== 0 && { exitCode: 123 },
-      );
-    }
-    return all;
+    if (commands === undefined) return this.#unknown('file', 'has a form of xargs that Ottla does not run');
+    const lines = commands.map((words) => `${words.map(shellWord).join(' ')} || __failed=123`);
+    return this.#shell([...lines, 'exit ${__failed-0}'].join('\n'), [], { ...process, stdin: () => '' });
   }
 
   /** No signal arrives here, so only the handlers of the shell's own events matter. */
-  #trap([handler = '', ...events]: readonly string[]): ExecResult {
+  async #trap([handler = '', ...events]: readonly string[]): Promise<ExecResult> {
     const hasExit = !this.#isStrict && events.includes('ERR') && /\bexit\b|^\w+( |$)(?<!echo )/.test(handler);
-    const hasChange = this.#rewritten(handler, '').body.some((each) => this.#sites.mayChange(each));
+    const hasChange = this.#sites.rewrite(await this.#parse(handler), '').some((each) => this.#sites.mayChange(each));
     const matters = hasExit || (hasChange && events.some((each) => /^(0|EXIT|ERR|DEBUG|RETURN)$/.test(each)));
     return matters && !this.#programs.isRehearsal
       ? this.#stop(undefined, 'sets a trap, which Ottla cannot run')
       : SUCCESS;
   }
 
-  /** For the scripts that run in the shell of their caller. */
-  #rewritten(text: string, file: string): { readonly script: string; readonly body: readonly Site[] } {
+  /** `transform` of just-bash would take the indentation out of strings. */
+  async #parse(text: string): Promise<Script> {
     const bash = new Bash({ commands: [] });
-    let body: readonly Site[] = [];
-    this.#scripts.add(text);
+    const trees: Script[] = [{ type: 'Script', statements: [] }];
     bash.registerTransformPlugin({
-      name: 'sites',
-      transform: ({ ast }) => ((body = this.#sites.rewrite(ast, text, file)), { ast }),
+      name: 'parse',
+      transform: ({ ast }) => ({ ast: trees.splice(0, 1, ast)[0] ?? ast }),
     });
-    try {
-      const { script } = bash.transform(text);
-      return { script, body };
-    } catch (error) {
-      this.#stop(undefined, `cannot be read: ${(error as Error).message}`);
-      return { script: '', body };
-    }
+    const { stderr } = await bash.exec(text, { rawScript: true });
+    if (stderr !== '') this.#stop(undefined, `cannot be read: ${stderr.trim()}`);
+    this.#scripts.add(text);
+    return trees[0] as Script;
   }
 
   /** @param args from `$0` on */
-  async #shell(
-    text: string,
-    [file = 'sh', ...args]: readonly string[],
-    process: Process,
-    hasSites = true,
-  ): Promise<ExecResult> {
+  async #shell(text: string, [file = 'sh', ...args]: readonly string[], process: Process): Promise<ExecResult> {
     if (this.#shells >= MAX_SHELLS) return this.#stop('endless', 'starts too many shells');
-    let hasRead = false;
-    const bash = this.#newBash(process, this.#stack, () => (hasRead = true));
-    const prelude = bash.transform(PRELUDE).ast.statements;
-    const { exported } = this.#sites;
-    let hasBegun = false;
-    this.#scripts.add(text);
+    if (/\b(read|mapfile|readarray)\b/.test(text)) this.#take(process.stdin());
+    const bash = this.#newBash(process, this.#stack);
+    const script = await this.#parse(text);
+    this.#sites.rewrite(script, file);
+    // The script follows the prelude. A later tree is that of `$(date +%s)` in arithmetic.
+    const rest = [script.statements];
     bash.registerTransformPlugin({
-      name: 'sites',
-      transform: ({ ast }) => {
-        const inner = ast.statements.map(({ sourceText }) => sourceText).join('\n');
-        if (hasBegun) this.#sites.rewrite(ast, inner, file, true);
-        else if (hasSites) this.#sites.rewrite(ast, text, file);
-        hasBegun = true;
-        return { ast: { ...ast, statements: [...prelude, ...exported, ...ast.statements] } };
-      },
+      name: 'script',
+      transform: ({ ast }) => ({ ast: { ...ast, statements: ast.statements.concat(rest.pop() ?? []) } }),
     });
-    const env = {
-      ...Object.fromEntries([file, ...args].entries()),
-      '#': `${args.length}`,
-      '@': args.join(' '),
-      '*': args.join(' '),
-    };
+    const all = { '#': `${args.length}`, '@': args.join(' '), '*': args.join(' ') };
+    const env = { ...Object.fromEntries([file, ...args].entries()), ...all };
     const stack = this.#stack;
     this.#shells++;
-    const options = {
-      env,
-      stdin: process.stdin(),
-      stdinKind: 'bytes',
-      rawScript: true,
-      signal: this.#end.signal,
-    } as const;
-    const { stdout, stderr, exitCode } = await bash.exec(text, options);
+    const options = { env, stdin: process.stdin(), stdinKind: 'bytes', rawScript: true } as const;
+    const { stdout, stderr, exitCode } = await bash.exec(PRELUDE, { ...options, signal: this.#end.signal });
     this.#shells--;
-    const problem = stderr.split('\n').find((line) => line.startsWith('bash: ') && UNSUPPORTED.test(line));
     if (exitCode === 126 && /executionLimits|limit exceeded/.test(stderr))
       this.#stop('endless', 'does not end, or grows too large');
     this.#stack = stack;
-    if (hasRead) this.#take(process.stdin());
-    if (problem !== undefined) this.#stop(undefined, `has a form that Ottla cannot run: ${problem}`);
     return { stdout, stderr, exitCode };
   }
 
-  /**
-   * @param outer the sites that have led to this shell
-   * @param onRead is called when `read` takes from the input that the shell has inherited
-   */
-  #newBash({ cwd, env }: Process, outer: readonly Site[], onRead: () => void): Bash {
+  /** @param outer the sites that have led to this shell */
+  #newBash({ cwd, env }: Process, outer: readonly Site[]): Bash {
     type Run = (args: string[], context: ResolvedCommandContext) => ExecResult | Promise<ExecResult>;
-    const sitesOf = (ids = ''): Site[] => (ids.match(/\d+/g) ?? []).flatMap((id) => this.#sites.all[Number(id)] ?? []);
+    const withLoaders = (site: Site | undefined): Site[] => (site ? [...withLoaders(site.loader), site] : []);
+    const sitesOf = (ids = ''): Site[] =>
+      (ids.match(/\d+/g) ?? []).flatMap((id) => withLoaders(this.#sites.all[Number(id)]));
     const enter = ({ env: variables }: ResolvedCommandContext, last = ''): void => {
       this.#stack = [...outer, ...sitesOf(variables.get('__sites')), ...sitesOf(last)];
       this.#isStrict = variables.get('SHELLOPTS')?.includes('errexit') === true;
-      if (++this.#calls > MAX_CALLS) this.#stop('endless', `comes after more than ${MAX_CALLS} calls`);
     };
     const commands: Record<string, Run> = {
       ...Object.fromEntries(
-        [...UTILITIES, 'curl'].map((name): [string, Run] => [name, (...given) => this.#utility(name, ...given)]),
+        UTILITIES.map((name): [string, Run] => [name, (...given) => this.#utility(name, ...given)]),
       ),
-      __is_built_in: ([name = ''], context) => {
-        enter(context);
-        return {
-          ...SUCCESS,
-          exitCode: Number(!(name === '' || isUtility(name) || BUILT_IN.has(name) || this.#sites.functions.has(name))),
-        };
-      },
-      __program: (words, context) =>
-        this.#start(words, {
-          cwd: context.cwd,
-          env: context.exportedEnv ?? {},
-          stdin: () => bytesOf(context),
-        }),
-      __decode: ([status, ...names], { env: variables }) => {
-        for (const name of new Set(names)) {
-          const value = variables.get(name);
-          const bytes = Buffer.from(value ?? '', 'latin1');
-          if (bytes.toString('latin1') === value && isUtf8(bytes)) variables.set(name, bytes.toString());
-        }
+      __check: ([id, status], context) => {
+        enter(context, id);
+        const { line = '', refusal, numbers = [] } = this.#stack.at(-1) ?? {};
+        const areNumbers = numbers.every((name) => NUMBER.test(context.env.get(name) || '0'));
+        const reason = refusal ?? (areNumbers ? undefined : TOO_LARGE);
+        if (refusal !== undefined) this.#doubt ??= { line, reason: refusal };
+        if (reason !== undefined) this.#unknown('file', reason);
         return { ...SUCCESS, exitCode: Number(status) };
       },
-      __reads: (_, { env: variables }) => {
-        if (sitesOf(variables.get('__sites')).every(({ input }) => input === undefined)) onRead();
-        return SUCCESS;
+      __is_built_in: ([path = '', ...args], context) => {
+        enter(context);
+        if (++this.#calls > MAX_CALLS) this.#stop('endless', `comes after more than ${MAX_CALLS} calls`);
+        const refusal = BUILT_IN.has(path) ? refusalOf(formsOfCall([path, ...args])) : undefined;
+        if (refusal !== undefined) this.#unknown('file', refusal);
+        const isBuiltIn = path === '' || isUtility(path) || BUILT_IN.has(path) || this.#sites.functions.has(path);
+        return { ...SUCCESS, exitCode: Number(!isBuiltIn) };
       },
-      __as_arithmetic: (terms) => ({ ...SUCCESS, stdout: this.#rewritten(`(( ${terms.join(', ')} ))`, '').script }),
-      __as_test: (args) => {
-        const words = testArguments(args);
-        if (words === undefined) return this.#stop(undefined, TOO_LARGE, `[ ${args.join(' ')} ]`);
-        return { ...SUCCESS, stdout: ['test', ...words].map(shellWord).join(' ') };
-      },
-      __operand: ([line = '', word = ''], { env: variables }) =>
-        isTooLarge(variables.get(word) ?? word) ? this.#stop(undefined, TOO_LARGE, decoded(line)) : SUCCESS,
-      __too_large: ([line = '']) => this.#stop(undefined, TOO_LARGE, decoded(line)),
-      __by_order: ([line = '']) => this.#stop(undefined, BY_ORDER, decoded(line)),
+      __program: (words, context) =>
+        this.#start(words, { cwd: context.cwd, env: context.exportedEnv ?? {}, stdin: () => bytesOf(context) }),
       __has_waited: ([id]) => {
         const wait = this.#sites.waits[Number(id)];
         const exitCode = Number(wait?.isOver !== true);
         if (wait !== undefined) wait.isOver = false;
         return { ...SUCCESS, exitCode };
       },
-      __eval: ([id, ...words], context) => {
+      // The printed form of a tree loses parts, so the statements go into the tree that runs.
+      __load: async ([id, status, ...words], context) => {
         enter(context, id);
-        return { ...SUCCESS, stdout: this.#rewritten(words.join(' '), '').script };
-      },
-      __source: async ([id, path = ''], context) => {
-        enter(context, id);
-        const text = await this.#read(path, context.cwd);
-        if (text === undefined) return { ...SUCCESS, stdout: path };
-        const copy = `/tmp/.sourced${this.#calls}`;
-        await this.#files.writeFile(copy, this.#rewritten(text, path).script);
-        return { ...SUCCESS, stdout: copy };
+        const site = this.#stack.at(-1) as Required<Site>;
+        const [path = ''] = site.name === 'eval' ? [] : words;
+        const text = site.name === 'eval' ? words.join(' ') : await this.#read(path, context.cwd);
+        if (text === undefined || text.includes(UNKNOWN)) this.#unknown('file', `needs ${path}, which is not mounted`);
+        const script = await this.#parse(text ?? '');
+        this.#sites.rewrite(script, path, site);
+        site.loaded.body = script.statements;
+        return { ...SUCCESS, exitCode: Number(status) };
       },
     };
     return new Bash({
-      ...{
-        fs: this.#files,
-        cwd,
-        env: { ...env, PWD: cwd },
-        commands: UTILITIES,
-        executionLimits: LIMITS,
-        defenseInDepth: false,
-      },
+      ...{ fs: this.#files, cwd, env: { ...env, PWD: cwd }, executionLimits: LIMITS, defenseInDepth: false },
+      commands: [...UTILITIES, 'echo', 'printf', 'true', 'false'] as CommandName[],
       customCommands: Object.entries(commands).map(([name, run]) =>
         defineCommand(name, async (...given) => run(...given)),
       ),
@@ -422,43 +353,45 @@ class Container {
   async #utility(name: string, args: readonly string[], context: ResolvedCommandContext): Promise<ExecResult> {
     // That keeps a container running.
     if (name === 'tail' && args.some((word) => /^-[fF]/.test(word))) return this.#stop(0);
-    if (bytesOf(context) !== '' && (await readsInput(name, args))) this.#take(bytesOf(context));
+    const refusal = refusalOf(formsOfCall([name, ...args]));
+    if (refusal !== undefined) return this.#refuseUtility(name, args, context, refusal);
+    if (readsInput(name, args)) this.#take(bytesOf(context));
     this.#ignoresFiles =
       /^(rm|mkdir|touch)$/.test(name) || (name === 'sed' && args.some((word) => word.startsWith('-i')));
-    const result = (await context.origCommand?.(respelled(name, args))) ?? SUCCESS;
+    const result = await runUtility(name, args, context);
     this.#ignoresFiles = false;
-    const stdout = await correctedOutput(name, args, result.stdout, async (files) => {
-      const paths = files.map((file) => posix.resolve(context.cwd, file));
-      const texts = await Promise.all(paths.map((path) => this.#files.readFile(path, 'latin1').catch(() => '')));
-      const bytes = files.length === 0 ? bytesOf(context) : texts.join('');
-      const areBytes = result.stdoutKind === 'bytes' || result.stdoutEncoding === 'binary';
-      return areBytes ? bytes : Buffer.from(bytes, 'latin1').toString();
-    });
-    if (stdout === undefined || (!BUILT_IN.has(name) && UNSUPPORTED.test(result.stderr)))
-      return this.#unknown('file', `has a form of ${name} that Ottla lacks ${result.stderr}`.trim());
-    const hasUnknownBody =
-      name === 'curl' &&
-      [UNKNOWN, Buffer.from(UNKNOWN).toString('latin1')].some((mark) => result.stdout.includes(mark));
-    return hasUnknownBody
-      ? this.#unknown('output', 'needs the answer of a service that Ottla does not run')
-      : { ...result, stdout };
+    if (result === undefined) return this.#unknown('file', `has a call of ${name} that fails in Ottla`);
+    const marks = [UNKNOWN, Buffer.from(UNKNOWN).toString('latin1')];
+    const isUnknown = name === 'curl' && marks.some((mark) => result.stdout.includes(mark));
+    return isUnknown ? this.#unknown('output', NO_SERVICE) : result;
+  }
+
+  async #refuseUtility(
+    name: string,
+    args: readonly string[],
+    context: ResolvedCommandContext,
+    reason: string,
+  ): Promise<ExecResult> {
+    // Scripts log with these in many forms, which do not change their status.
+    if (name === 'date') return this.#unknown('output', reason);
+    if (name === 'ls')
+      return { ...this.#unknown('output', reason), exitCode: (await runUtility(name, args, context))?.exitCode ?? 0 };
+    const site = this.#stack.at(-1);
+    // The file can be the `server.properties` of a broker.
+    if (name === 'sed' && (await this.#read(args.at(-1) ?? '', context.cwd)))
+      this.#doubt ??= { line: site?.line ?? '', reason };
+    return this.#unknown(WRITES.test(name) || (site && this.#sites.mayChange(site)) ? 'file' : 'result', reason);
   }
 
   async #fetch(request: Request): ReturnType<NonNullable<ResolvedCommandContext['fetch']>> {
     const { method, url } = request;
     const own = await this.#programs.request(request);
     const isAwaited = HEALTH_PAGE.test(new URL(url).pathname) || this.#stack.some(({ wait }) => wait !== undefined);
-    if (own === undefined && !(/^(GET|HEAD)$/.test(method) && isAwaited))
-      this.#unknown('result', 'needs the answer of a service that Ottla does not run');
+    if (own === undefined && !(/^(GET|HEAD)$/.test(method) && isAwaited)) this.#unknown('result', NO_SERVICE);
     const response = own ?? new Response(UNKNOWN);
     const { status, statusText, headers } = response;
-    return {
-      status,
-      statusText,
-      headers: Object.fromEntries(headers),
-      body: new Uint8Array(await response.arrayBuffer()),
-      url,
-    };
+    const body = new Uint8Array(await response.arrayBuffer());
+    return { status, statusText, headers: Object.fromEntries(headers), body, url };
   }
 }
 
@@ -466,4 +399,10 @@ class Container {
 const bytesOf = ({ stdin }: ResolvedCommandContext): string => stdin as unknown as string;
 
 const isUtility = (path: string): boolean =>
-  [...UTILITIES, 'curl', '__too_large'].includes(path.replace(/^(\/usr)?\/bin\//, ''));
+  [...UTILITIES, 'echo', 'printf', 'true', 'false'].includes(path.replace(/^(\/usr)?\/bin\//, ''));
+
+/** Whether a text has a number as JavaScript prints one that it has rounded. */
+const hasRoundedNumber = (text: string): boolean =>
+  (text.match(/\b\d{17,21}\b/g) ?? []).some(
+    (each) => `${Number(each)}` === each && BigInt(Number(each)) !== BigInt(each),
+  );

@@ -6,10 +6,20 @@ export type Statement = Script['statements'][number];
 export type Pipeline = Statement['pipelines'][number];
 export type Command = Pipeline['commands'][number];
 export type Simple = Extract<Command, { type: 'SimpleCommand' }>;
+export type Group = Extract<Command, { type: 'Group' }>;
 export type Word = Simple['args'][number];
-export type Part = Word['parts'][number];
 
-export const literal = (value: string): Word => ({ type: 'Word', parts: [{ type: 'Literal', value }] });
+/** The fields that are read from any node. just-bash exports no types of its nodes. */
+export type Node = { readonly type: string; readonly operation?: Node | null; readonly timed?: boolean } & Partial<
+  Record<'operator' | 'parameter' | 'content' | 'command' | 'terminator' | 'direction', string> &
+    Record<'name' | 'value' | 'array' | 'body', unknown>
+>;
+
+export const STATUS: Word = { type: 'Word', parts: [{ type: 'ParameterExpansion', parameter: '?', operation: null }] };
+export const literal = (value: string | number): Word => ({
+  type: 'Word',
+  parts: [{ type: 'Literal', value: `${value}` }],
+});
 export const simple = (name: string, ...args: Word[]): Simple => ({
   type: 'SimpleCommand',
   name: literal(name),
@@ -17,28 +27,17 @@ export const simple = (name: string, ...args: Word[]): Simple => ({
   assignments: [],
   redirections: [],
 });
+export const NOTHING = simple(':');
 export const alone = (command: Command): Pipeline => ({ type: 'Pipeline', commands: [command], negated: false });
-export const listOf = (...pipelines: Pipeline[]): Statement => ({
+/** Joins by `&&`. */
+export const statement = (...all: (Command | Pipeline)[]): Statement => ({
   type: 'Statement',
-  pipelines,
-  operators: pipelines.slice(1).map(() => '&&'),
+  pipelines: all.map((each) => (each.type === 'Pipeline' ? each : alone(each))),
+  operators: all.slice(1).map(() => '&&'),
   background: false,
 });
-export const statement = (...commands: Command[]): Statement => listOf(...commands.map(alone));
-export const group = (...body: Statement[]): Command => ({ type: 'Group', body, redirections: [] });
+export const group = (...body: Statement[]): Group => ({ type: 'Group', body, redirections: [] });
 export const subshell = (...body: Statement[]): Command => ({ type: 'Subshell', body, redirections: [] });
-
-export const outputOf = (command: Simple): Word => {
-  const body: Script = { type: 'Script', statements: [statement(command)] };
-  return {
-    type: 'Word',
-    parts: [{ type: 'DoubleQuoted', parts: [{ type: 'CommandSubstitution', body, legacy: false }] }],
-  };
-};
-
-/** A text as one word that needs no quotes. */
-export const encoded = (text: string): string => `x${Buffer.from(text).toString('hex')}`;
-export const decoded = (word: string): string => Buffer.from(word.slice(1), 'hex').toString();
 
 /** An expansion becomes `$` and the name of its variable. */
 export const textOf = ({ parts }: Pick<Word, 'parts'>): string =>
@@ -50,12 +49,13 @@ export const textOf = ({ parts }: Pick<Word, 'parts'>): string =>
     })
     .join('');
 
-export const nameOf = (command: Command | undefined): string =>
-  command?.type === 'SimpleCommand' && command.name !== null ? textOf(command.name) : '';
+export const nameOf = (node: Node | undefined): string =>
+  node?.type === 'SimpleCommand' && node.name !== null ? textOf(node.name as Word) : '';
 
-/** The nodes of this type in a tree, outer ones first. */
-export function nodesOf<T extends { readonly type: string }>(tree: unknown, type: T['type']): T[] {
+/** The nodes of a tree, outer ones first. @param leaf the type of the nodes that are not looked into */
+export function nodesOf(tree: unknown, leaf?: string): Node[] {
   if (typeof tree !== 'object' || tree === null) return [];
-  const inner = Object.values(tree).flatMap((each) => nodesOf<T>(each, type));
-  return 'type' in tree && tree.type === type ? [tree as T, ...inner] : inner;
+  const own = 'type' in tree ? [tree as Node] : [];
+  if (leaf !== undefined && own[0]?.type === leaf) return own;
+  return [...own, ...Object.values(tree).flatMap((each) => nodesOf(each, leaf))];
 }
