@@ -36,6 +36,7 @@ const USES = {
   start: [ENTRIES.command, 'src/cli/start/start-command.ts'],
   kit: [ENTRIES.testing],
   client: [ENTRIES.command, 'src/cli/client-commands.ts'],
+  scripts: [ENTRIES.command, 'src/front-ends/kafka-scripts/index.ts'],
   status: [ENTRIES.command, 'src/cli/project/status-command.ts'],
   version: [ENTRIES.command],
 };

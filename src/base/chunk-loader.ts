@@ -97,6 +97,8 @@ export class ChunkLoader {
       ignoringFileError(() => rmSync(fresh, { force: true }));
     }
     this.#uncached.clear();
+    // Frees the memory at once, because an idle process collects no garbage.
+    this.#memory = Buffer.from(this.#memory.buffer.transfer(0));
   }
 
   #compile(path: string): Script {

@@ -20,14 +20,32 @@ const loader = isBun ? undefined : new ChunkLoader(folder, use);
 
 const setV8Flag = (flag: string): void => (isBun ? undefined : setFlagsFromString(flag));
 
-/** V8 rejects a code cache that was written under other flags, also those of Node's own modules. So lasting flags are set late. */
-function settle(): void {
-  loader?.keepCaches();
+/**
+ * Each flag with its value during a start, and with its default. Most code of a start never runs again, so compiling it does not
+ * pay, and V8 would enlarge the young generation for its objects. Higher counts would slow the recovery of logs.
+ */
+const START_FLAGS = [
+  ['--semi-space-growth-factor', 1, 2],
+  ['--baseline-batch-compilation-threshold', 1_000_000, 4_096],
+  ['--invocation-count-for-maglev', 3_000, 400],
+  ['--invocation-count-for-maglev-osr', 500, 100],
+] as const;
+
+/** V8 rejects a code cache that was written under other flags. So Node's own modules, which have one, are loaded first. */
+function setStartFlags(): void {
+  for (const name of ['net', 'child_process', 'cluster', 'dns', 'dns/promises', 'os']) process.getBuiltinModule(name);
+  // A broker on disk locks its folder with SQLite, and a test broker has the control API.
+  if (!process.argv.some((each) => /^--(memory|on-request)$/.test(each))) process.getBuiltinModule('sqlite');
+  if (process.argv.some((each) => /^(run|--control|--on-request)$/.test(each))) process.getBuiltinModule('http');
+  for (const [flag, value] of START_FLAGS) setV8Flag(`${flag}=${value}`);
   // Parallel collection waits for helper threads, which wait for a processor on a busy machine (docs/design/performance.md).
   setV8Flag('--no-parallel-scavenge');
-  // V8 uses inline caches in a function only after about eight calls. A process that starts a broker for each test calls most
-  // functions once for each, and its second to eighth broker take a quarter less time without that delay.
-  if (process.argv.includes('--on-request')) setV8Flag('--no-lazy-feedback-allocation');
+}
+
+function settle(): void {
+  // The next start reads the caches under the flags of a start.
+  loader?.keepCaches();
+  for (const [flag, , value] of START_FLAGS) setV8Flag(`${flag}=${value}`);
 }
 
 /** `listen` tests each address with a regular expression for IPv6, whose optimization takes a twentieth of a start. */
@@ -44,6 +62,7 @@ function keepCachesAtExit(code: number): void {
   if (code === 0 && !process.argv.some((each) => /^(-h|--help)$/.test(each))) loader?.keepCaches();
 }
 
+if (startsBroker && !isBun) setStartFlags();
 // These run for long, so they can do without the compiled code of Node's modules. Their caches are written under the same flags.
 if (/^kafka-(console-|verifiable-|.*-perf-test)/.test(command)) {
   // A larger young generation would keep the dead buffers of records longer.

@@ -96,8 +96,8 @@ export class Reader {
     if (size > LONGEST_STRING)
       throw new WireError(`string of ${size} bytes at byte ${this.position}, longer than allowed`);
     const at = this.take(size);
-    if (size > 24) return this.buffer.toString('utf8', at, at + size);
-    // Short ASCII text, as in most names, decodes faster in JavaScript than through a native call.
+    if (size > 8) return this.buffer.toString('utf8', at, at + size);
+    // Short ASCII text decodes faster in JavaScript than through a native call.
     let text = '';
     for (let i = at; i < at + size; i++) {
       const byte = this.buffer[i] as number;

@@ -16,7 +16,7 @@ interface Handled {
 
 /**
  * Returns a paused socket for the accepted connection that reads into the buffers of `receiver`. With 'data' events, producing
- * costs the broker 1.4 times the CPU (2.7 instead of 1.9 s/GB).
+ * costs the broker 1.4 times the CPU.
  *
  * Node documents this option (`onread`) only for outgoing sockets. Accepted connections therefore move to a new socket with the
  * same handle. Without Node's handle, 'data' chunks are copied into the buffers.

@@ -1,6 +1,6 @@
 /**
  * MD5 (RFC 1321) of a part of a buffer, for the cleaner's offset map. Node's implementation creates several objects per call,
- * which takes more than ten times as long for short keys.
+ * which takes six times as long for short keys.
  */
 
 const BLOCK_BYTES = 64;

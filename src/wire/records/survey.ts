@@ -8,7 +8,7 @@ export interface RecordSurvey {
 }
 
 /**
- * Reads all records of a batch in one loop, which takes a third of the time of a `RecordCursor`. Returns undefined for
+ * Reads all records of a batch in one loop, which takes half the time of a `RecordCursor`. Returns undefined for
  * invalid records, and for those with a varint of more than three bytes: only a cursor can tell the two apart.
  * @param records the batch's decompressed record bytes
  */

@@ -1,6 +1,6 @@
 /**
  * Decompresses small zstd frames with one context. `zstdDecompressSync` creates a context for each call, whose memory also causes
- * full garbage collections: a batch of 16 KiB takes 2.5 times as long there.
+ * full garbage collections: a batch of 16 KiB takes 1.6 to 1.8 times as long there.
  */
 import type { ZstdDecompress } from 'node:zlib';
 import { zlib } from './gzip.ts';
