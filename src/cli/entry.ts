@@ -43,6 +43,7 @@ function setStartFlags(): void {
 }
 
 function settle(): void {
+  process.off('exit', keepCachesAtExit);
   // The next start reads the caches under the flags of a start.
   loader?.keepCaches();
   for (const [flag, , value] of START_FLAGS) setV8Flag(`${flag}=${value}`);
@@ -72,15 +73,13 @@ if (/^kafka-(console-|verifiable-|.*-perf-test)/.test(command)) {
 // It reads the metadata of all partitions several times, and V8 would let the heap grow to four times its live objects.
 if (command === 'clone') setV8Flag('--heap-growing-percent=50');
 
-if (startsBroker) {
-  compileAddressTest();
-  systemClock.after(SETTLED_MS, () => {
-    process.off('exit', keepCachesAtExit);
-    settle();
-  });
-}
+if (startsBroker) compileAddressTest();
 // The process of a short test run ends before it has settled.
 if (!startsBroker || process.argv.includes('--on-request')) process.once('exit', keepCachesAtExit);
 
 const { main } = (loader?.require ?? createRequire(join(folder, 'chunk.cjs')))('./command.cjs') as typeof Main;
-void main();
+const started = main();
+const settleLater = (): void => void systemClock.after(SETTLED_MS, settle);
+// A start can take seconds on a busy machine, and an earlier cache would stay incomplete. `run` resolves only after its command.
+if (command === 'run') settleLater();
+else if (startsBroker) void started.then(settleLater);
