@@ -43,11 +43,12 @@ type process struct {
 	channel *channel
 	// origin names the executable, or the address of a broker that another process has started.
 	origin string
-	// controlURL is set before ready is closed.
-	controlURL string
-	token      string
-	ready      chan struct{}
-	ended      chan struct{}
+	// controlURL and secureFolder are set before ready is closed.
+	controlURL   string
+	secureFolder string
+	token        string
+	ready        chan struct{}
+	ended        chan struct{}
 	// keys is the folder of --secure, if this process has one of its own.
 	keys     string
 	security *Security
@@ -129,9 +130,9 @@ func (p *process) read(output io.Reader) {
 		if isReady {
 			continue
 		}
-		var ready struct{ Event, ControlURL string }
+		var ready struct{ Event, ControlURL, SecureFolder string }
 		if isReady = json.Unmarshal([]byte(line), &ready) == nil && ready.Event == "ready"; isReady {
-			p.controlURL = ready.ControlURL
+			p.controlURL, p.secureFolder = ready.ControlURL, ready.SecureFolder
 			close(p.ready)
 		}
 	}

@@ -206,8 +206,8 @@ func run(ctx context.Context, options []Option, report func(warning string)) (br
 		return nil, err
 	}
 	process.origin, process.keys, process.report = executable, keys, report
-	if s.isSecure {
-		process.security, err = readSecurity(keys)
+	if process.secureFolder != "" {
+		process.security, err = readSecurity(process.secureFolder)
 	}
 	if err == nil {
 		broker, err = connect(ctx, process, "")

@@ -1,21 +1,21 @@
 /** The process that the user has called with `--detach`. It reads no other flag, so that the broker begins as early as possible. */
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { diskFileSystem, messageOf, startInBackground } from '../base/index.ts';
-import { DETACHED_VARIABLE, projectAt } from '../start/project/index.ts';
+import { DETACHED_VARIABLE, projectAt, projectFileOf } from '../start/project/index.ts';
 
 /** Whether this process is to start another. */
 export function isDetaching(): boolean {
   const { argv, env } = process;
   if (argv[2] !== 'start') return false;
-  const asksForHelp = argv.some((word) => /^(-h|--help|-V|--version)$/.test(word));
+  const startsNothing = argv.some((word) => /^(-h|--help|-V|--version|--check)$/.test(word));
   return (
-    argv.some((word) => /^(--detach|-d|-d[pc].*)$/.test(word)) && !asksForHelp && env[DETACHED_VARIABLE] === undefined
+    argv.some((word) => /^(--detach|-d|-d[pc].*)$/.test(word)) && !startsNothing && env[DETACHED_VARIABLE] === undefined
   );
 }
 
 export async function detach(): Promise<void> {
   try {
-    const project = await projectAt(process.cwd(), process.env);
+    const project = await projectAt(dirname(projectFileOf('.') ?? '.'), process.env);
     if (project === undefined) throw new Error('--detach needs a folder for its log: set HOME or XDG_STATE_HOME');
     diskFileSystem.makeDirectory(project.state);
     const logPath = join(project.state, `start-${process.pid}`);

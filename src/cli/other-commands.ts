@@ -9,6 +9,8 @@ import { explainCommand } from './diagnosis/explain-command.ts';
 import { exportCommand } from './contents/export-command.ts';
 import { huntCommand } from './start/hunt-command.ts';
 import { logCommand } from './recovery/log-command.ts';
+import { initCommand } from './project/init-command.ts';
+import { restartCommand } from './project/restart-command.ts';
 import { logsCommand } from './project/logs-command.ts';
 import { statusCommand } from './project/status-command.ts';
 import { stopCommand } from './project/stop-command.ts';
@@ -22,7 +24,8 @@ export function addOtherCommands(program: Command): void {
     for (const command of all) program.addCommand(command.helpGroup(heading));
   };
   // The help lists everyday commands first.
-  for (const command of [statusCommand(), logsCommand(), stopCommand()]) program.addCommand(command);
+  for (const command of [initCommand(), statusCommand(), logsCommand(), restartCommand(), stopCommand()])
+    program.addCommand(command);
   program.addCommand(huntCommand());
   program.addCommand(composeOverrideCommand());
   addClientCommands(program, process);

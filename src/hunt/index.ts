@@ -1,4 +1,5 @@
 /** `ottla hunt`: learns what a service writes, searches for faults under which it loses a record, reports that, and shrinks the faults. */
+import { withClusterOfFiles } from './search/cluster-of-files.ts';
 import { counted, messageOf, printable, systemClock, writeReport } from '../base/index.ts';
 import { readFaults } from '../test-kit/index.ts';
 import { faultOf, type Fault } from './faults/kinds.ts';
@@ -39,8 +40,10 @@ export async function hunt(options: HuntOptions): Promise<number> {
     process.stderr.write(`ottla: cannot write ${options.junit}: ${messageOf(error)}\n`);
     return EXIT_CODES.inconclusive;
   }
-  const session = { options, endMs: startMs + options.time, say };
-  const { result, replay } = await huntIn(session).catch((error): Hunted => ({
+  const hunted = withClusterOfFiles(options, say).then((all) =>
+    huntIn({ options: all, endMs: startMs + options.time, say }),
+  );
+  const { result, replay } = await hunted.catch((error): Hunted => ({
     result: inconclusive(`The hunt failed: ${messageOf(error)}`),
   }));
   await print(textOf(result));

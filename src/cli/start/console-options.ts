@@ -1,8 +1,8 @@
 import { InvalidArgumentError, Option } from 'commander';
+import { CLUSTER_FLAGS } from '../../start/settings/index.ts';
 import { MAX_PORT } from '../../base/index.ts';
 import { isServiceVariable } from '../../config/index.ts';
 import { parseOrigin } from '../../adapters/http/index.ts';
-import { DEFAULT_CONSOLE_PORT } from '../../start/launch/index.ts';
 
 export function parsePort(text: string): number {
   const value = Number(text);
@@ -25,10 +25,7 @@ function parseWorkerUrl(text: string): string {
 }
 
 function portOption(flags: string): Option {
-  const option = new Option(
-    flags,
-    `port for the web console (default ${DEFAULT_CONSOLE_PORT}, or a free one if that is busy)`,
-  );
+  const option = new Option(flags, CLUSTER_FLAGS.consolePort.description);
   const variable = 'OTTLA_CONSOLE_PORT';
   return (isServiceVariable(variable, process.env[variable]) ? option : option.env(variable)).argParser(parsePort);
 }

@@ -1,8 +1,9 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { holdProcess, messageOf, milliseconds, shellWord } from '../../base/index.ts';
 import type { HuntFlags } from '../../hunt/index.ts';
+import { projectFileOf } from '../../start/project/index.ts';
 import { parsePort } from './console-options.ts';
-import { parseConfigs } from './start-command.ts';
+import { parseConfigs, projectFileOption } from './start-command.ts';
 import { parseSeed, parseTimes } from './turbulence-options.ts';
 
 const SHELL_FLAGS = ['app', 'results', 'reset', 'kill'] as const;
@@ -57,6 +58,7 @@ export function huntCommand(): Command {
       '--contents <file...>',
       'YAML or JSON files with topics, schemas and records to create (docs/testing/contents.md)',
     )
+    .addOption(projectFileOption())
     .option('-c, --config <name=value...>', 'any broker config of Apache Kafka; may be repeated', parseConfigs);
   return command.action(async (words: string[], flags: HuntFlags) => {
     if (words.length > 0 && process.argv.at(-words.length - 1) !== '--')
@@ -92,7 +94,9 @@ export function huntCommand(): Command {
     const replay = ['ottla', 'hunt', ...replayFlags(flags), ...(words.length > 0 ? ['--', ...words] : [])]
       .map(shellWord)
       .join(' ');
-    process.exit(await holdProcess(hunt({ ...flags, ...chosen, words, dependencies, replay })));
+    const projectPath = flags.projectFile === false ? undefined : projectFileOf('.');
+    const contents = [projectPath ?? [], flags.contents ?? []].flat();
+    process.exit(await holdProcess(hunt({ ...flags, ...chosen, projectPath, contents, words, dependencies, replay })));
   });
 }
 
@@ -109,6 +113,7 @@ function replayFlags(flags: HuntFlags): string[] {
     ...(failOnStop ? ['--fail-on-stop'] : []),
     ...(failOnDuplicates ? ['--fail-on-duplicates'] : []),
     ...(allowReordering ? ['--allow-reordering'] : []),
+    ...(flags.projectFile === false ? ['--no-project-file'] : []),
     ...(contents === undefined ? [] : ['--contents', ...contents]),
     ...[...(config ?? [])].flatMap((pair) => ['--config', pair.join('=')]),
     ...['--faults', faults ?? save],

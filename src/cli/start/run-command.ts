@@ -2,7 +2,7 @@ import { Command, Option } from 'commander';
 import { repeatRuns, runWithBrokers } from '../../start/launch/index.ts';
 import { allowOption, checkKinds } from './finding-options.ts';
 import { groupFlags } from './help-groups.ts';
-import { startCommand, startOptions, testKit } from './start-command.ts';
+import { startCommand, startOf, testKit } from './start-command.ts';
 import { repeatOption } from './turbulence-options.ts';
 
 /** The flags of `start` that have other defaults here. */
@@ -56,7 +56,8 @@ export function runCommand(): Command {
     // Otherwise a flag such as --secure could take the program as its value.
     if (process.argv.at(-words.length - 1) !== '--')
       command.error('error: write -- before the command: ottla run -- npm test');
-    const launched = startOptions(command, 'run');
+    const start = await startOf(command, 'run');
+    const { options: launched } = start;
     await checkKinds(command, launched.allowFindings);
     const { repeat = 1 } = command.opts<{ repeat?: number }>();
     const fails = launched.failOnFindings === true || launched.findingsBaseline !== undefined;
@@ -64,7 +65,7 @@ export function runCommand(): Command {
       command.error(
         'error: with --repeat, --findings-junit needs --fail-on-findings: a later run would overwrite the findings',
       );
-    return repeat > 1 ? repeatRuns(launched, repeat, words) : runWithBrokers(launched, words, testKit);
+    return repeat > 1 ? repeatRuns(launched, repeat, words) : runWithBrokers(start, words, testKit);
   });
 }
 

@@ -1,26 +1,22 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { UnusableConfigError } from '../../broker/index.ts';
 import { shellWord } from '../../base/index.ts';
 import {
-  contentsSources,
-  DEFAULT_DATA_DIR,
-  DEFAULT_METRICS_PORT,
-  DEFAULT_PORT,
-  DEFAULT_REGISTRY_PORT,
-  resolveStart,
-  type Caller,
+  CLUSTER_FLAGS,
+  MAX_BROKERS,
+  type ClusterFlagName,
+  type FlagKind,
   type StartFlags,
-  type StartOptions,
 } from '../../start/settings/index.ts';
 import {
-  DEFAULT_SECURE_FOLDER,
   launch,
-  MAX_BROKERS,
   MAX_CONTROLLERS,
+  readStart,
   serveRequests,
+  type Start,
   type TestKit,
 } from '../../start/launch/index.ts';
-import { LOG_FORMATS } from '../../start/process/index.ts';
+import { PROJECT_FILE } from '../../start/project/index.ts';
+import { exitWith, isUserError, LOG_FORMATS } from '../../start/process/index.ts';
 import { loadContents, readContents, warnOfDifferences } from '../../operations/contents/index.ts';
 import { consoleOptions, parsePort } from './console-options.ts';
 import { controlAddress, controlEndpoint, controlTokenOption } from './control-options.ts';
@@ -33,10 +29,7 @@ import { unknownVariables } from './unknown-variables.ts';
 /** Imported on first use, because most starts need none of them. */
 export const testKit: TestKit = {
   startControlled: async (...args) => (await import('../../test-kit/index.ts')).startControlled(...args),
-  async readContents(options) {
-    const sources = contentsSources(options);
-    return sources.length === 0 ? [] : readContents(sources);
-  },
+  readContents,
   loadContents,
   runScript: async ({ access }, ...call) =>
     (await import('../../front-ends/kafka-scripts/index.ts')).runScriptOn(access, ...call),
@@ -46,12 +39,26 @@ export const testKit: TestKit = {
   },
 };
 
+const PARSERS: Readonly<Partial<Record<FlagKind, (text: string, before: never) => unknown>>> = {
+  port: parsePort,
+  'first port': (text) => (text === 'auto' ? 0 : parsePort(text)),
+  brokers: parseBrokerCount,
+  configs: parseConfigs,
+  paths: (file, before: readonly string[] = []) => [...before, file],
+};
+
+function option(name: ClusterFlagName): Option {
+  const { syntax, kind, description } = CLUSTER_FLAGS[name];
+  const [made, parse] = [new Option(syntax, description), PARSERS[kind]];
+  return parse === undefined ? made : made.argParser<unknown>(parse as (text: string) => unknown);
+}
+
+export const projectFileOption = (): Option =>
+  new Option('--no-project-file', `do not read the project's ${PROJECT_FILE} (docs/starting/project.md)`);
+
 export function startCommand(): Command {
   const [consolePort, consoleHost, consoleOrigin, readOnly, connect] = consoleOptions('console-');
-  const [proxyPort, proxyHost, proxyOrigin, proxyUrl] = proxyOptions(
-    'proxy-',
-    'port for the HTTP proxy, such as 8082; 0 for any free one (default none)',
-  );
+  const [proxyPort, proxyHost, proxyOrigin, proxyUrl] = proxyOptions('proxy-', CLUSTER_FLAGS.proxyPort.description);
   return groupFlags(new Command('start'))
     .description('run a broker')
     .addOption(
@@ -59,71 +66,43 @@ export function startCommand(): Command {
         'stopWithStdin',
       ),
     )
-    .option('-p, --port <port>', `port to listen on, 0 for any free one (default ${DEFAULT_PORT})`, parsePort)
+    .addOption(option('port'))
     .option('--host <address>', 'address to listen on and to advertise; 0.0.0.0 listens on all (default localhost)')
-    .addOption(
-      new Option('--data-dir <folder>', `folder for all data (default ${DEFAULT_DATA_DIR})`).conflicts('memory'),
-    )
-    .option(
-      '--brokers <count>',
-      'run a cluster of this many brokers on this machine, on consecutive ports',
-      parseBrokerCount,
-    )
+    .addOption(option('dataDir').conflicts('memory'))
+    .addOption(option('brokers'))
     .option(
       '--controllers <count>',
       'with --brokers, --control and --memory: this many controllers, of which one leads (default 1)',
       parseControllerCount,
     )
-    .option('--memory', 'keep all data in memory; it is lost when the broker stops')
-    .addOption(
-      new Option('--from <folder>', 'like --memory, but begin with a copy of this folder of `ottla clone`').conflicts(
-        'dataDir',
-      ),
-    )
-    .option(
-      '--remote-storage <location>',
-      's3://bucket/prefix or a folder, for old records of topics with remote.storage.enable=true (docs/operating/tiered-storage.md)',
-    )
-    .addOption(
-      new Option(
-        '--compose <file>',
-        'start the Kafka of a compose file without Docker; may be repeated (docs/testing/compose.md)',
-      ).argParser((file, before: readonly string[] = []) => [...before, file]),
-    )
+    .addOption(option('memory'))
+    .addOption(option('from').conflicts('dataDir'))
+    .addOption(option('remoteStorage'))
+    .addOption(option('compose'))
     .option(
       '--with-services',
       'with --compose: Docker Compose starts the services that do not need Kafka, until the end',
     )
     .option('--build', 'with --with-services: Docker Compose builds their images first')
+    .addOption(projectFileOption())
     .option('--properties <file>', 'a server.properties file of Apache Kafka')
-    .option(
-      '--metrics-port <port>',
-      `port for /metrics and /health over HTTP, 0 for any free one (default ${DEFAULT_METRICS_PORT}, for this machine only)`,
-      parsePort,
-    )
-    .option('--no-metrics', 'disable metrics')
-    .option(
-      '--schema-registry-port <port>',
-      `port for the schema registry, 0 for any free one (default ${DEFAULT_REGISTRY_PORT}, for this machine only)`,
-      parsePort,
-    )
-    .option('--no-schema-registry', 'disable the schema registry')
+    .addOption(option('metricsPort'))
+    .addOption(option('metrics'))
+    .addOption(option('schemaRegistryPort'))
+    .addOption(option('schemaRegistry'))
     .addOption(consolePort)
     .addOption(consoleHost)
     .addOption(consoleOrigin)
     .addOption(readOnly)
     .addOption(connect)
-    .option('--no-console', 'disable the web console')
+    .addOption(option('console'))
     .addOption(proxyPort)
     .addOption(proxyHost)
     .addOption(proxyOrigin)
     .addOption(proxyUrl)
-    .option(
-      '--secure [folder]',
-      `require TLS and a password; write the keys and settings for clients to this folder (default ${DEFAULT_SECURE_FOLDER})`,
-    )
-    .option('--acls', 'with --secure: users other than admin may do only what ACLs allow')
-    .option('-c, --config <name=value...>', 'any broker config of Apache Kafka; may be repeated', parseConfigs)
+    .addOption(option('secure'))
+    .addOption(option('acls'))
+    .addOption(option('config'))
     .option(
       '--contents <file...>',
       'YAML or JSON files with topics, schemas, records, groups, users and ACLs to create (docs/testing/contents.md)',
@@ -148,11 +127,8 @@ export function startCommand(): Command {
       new Option('--write-properties <file>', 'with --image: write the configs instead of starting').hideHelp(),
     )
     .addOption(new Option('--check', 'check the configs instead of starting, as the Helm chart does').hideHelp())
-    .option('--as <release>', 'offer clients the APIs and versions of an older Apache Kafka, such as 2.8')
-    .option(
-      '--strict',
-      'also copy the delays and errors of Apache Kafka that Ottla avoids by default (docs/reference/differences.md)',
-    )
+    .addOption(option('as'))
+    .addOption(option('strict'))
     .option(
       '--control <address>',
       'host:port for an HTTP API through which tests control the broker (docs/testing/control-api.md)',
@@ -179,7 +155,7 @@ export function startCommand(): Command {
     )
     .option('--no-audit-log', 'do not log changes and failed sign-ins; by default, every log level logs them')
     .allowExcessArguments()
-    .action((_: unknown, command: Command) => {
+    .action(async (_: unknown, command: Command) => {
       const [argument] = command.args;
       if (argument !== undefined) command.error(refusalOf(argument, command.getOptionValue('detach') === true));
       if (command.getOptionValue('onRequest') === true) {
@@ -187,24 +163,25 @@ export function startCommand(): Command {
           command.error('error: --on-request takes no other flags: each request has its own');
         return serveRequests({ readFlags, testKit, warnings: unknownVariables(process.env) });
       }
-      return launch(startOptions(command, 'start'), testKit, unknownVariables(process.env));
+      const start = await startOf(command, 'start');
+      return launch({ ...start, warnings: [...unknownVariables(process.env), ...start.warnings] }, testKit);
     });
 }
 
 /** Undefined for flags with which the command would end at once. */
-function readFlags(flags: readonly string[]): StartOptions | undefined {
+function readFlags(flags: readonly string[]): StartFlags | undefined {
   const ignore = (): void => {};
   const command = startCommand().exitOverride().configureOutput({ writeOut: ignore, writeErr: ignore }).action(ignore);
   try {
     command.allowExcessArguments(false).parse(flags, { from: 'user' });
-    return command.getOptionValue('onRequest') === true ? undefined : startOptions(command, 'start');
+    return command.getOptionValue('onRequest') === true ? undefined : flagsOf(command);
   } catch {
     return undefined;
   }
 }
 
 /** Ends the command if its flags contradict each other. */
-export function startOptions(command: Command, caller: Caller): StartOptions {
+function flagsOf(command: Command): StartFlags {
   const flags = command.opts<StartFlags>();
   // Their variables may be meant for another command.
   const [ofConsole, ofProxy] = ['--console-', '--proxy-'].map((prefix) =>
@@ -224,13 +201,14 @@ export function startOptions(command: Command, caller: Caller): StartOptions {
   const givenFlags = new Map(
     given.map((option) => [option.long ?? '', command.getOptionValue(option.attributeName())]),
   );
-  try {
-    return resolveStart({ ...flags, givenFlags, ...(control && { control }) }, caller);
-  } catch (error) {
-    if (!(error instanceof UnusableConfigError)) throw error;
-    return command.error(`error: ${error.message}`);
-  }
+  return { ...flags, givenFlags, ...(control && { control }) };
 }
+
+/** Ends the command if its flags or files cannot be used. */
+export const startOf = (command: Command, caller: 'start' | 'run'): Promise<Start> =>
+  readStart(flagsOf(command), caller, testKit, command.getOptionValue('projectFile') !== false).catch(
+    (error: unknown) => (isUserError(error) ? exitWith(error) : Promise.reject(error)),
+  );
 
 /** `npm start --port 9192` passes on only the number, and Apache Kafka's scripts take the properties file without a flag. */
 function refusalOf(argument: string, isDetached: boolean): string {

@@ -91,23 +91,11 @@ export class BrokerConfig implements BrokerConfigReader {
     nodeDefaults: readonly string[] = [],
   ): { config: BrokerConfig; problems: ConfigProblem[]; unknown: string[] } {
     const properties = withNodeId(given);
-    const problems: ConfigProblem[] = [];
-    const unknown: string[] = [];
-    const valid = new Map(properties);
-    const isOlder = isBeforeKafka4(given.get(IMITATED_RELEASE));
-    for (const [name, text] of properties) {
-      const definition = definitionOf(name);
-      if (definition === undefined) {
-        unknown.push(name);
-        continue;
-      }
-      const parsed = (isOlder ? withOlderLimit(definition) : definition).parse(text);
-      if ('message' in parsed) {
-        valid.delete(name);
-        // node.id and broker.id share one value: report the problem only for the name that was given.
-        if (given.has(name)) problems.push({ ...parsed, name });
-      }
-    }
+    const invalid = valueProblems(properties);
+    const valid = new Map([...properties].filter(([name]) => !invalid.some((problem) => problem.name === name)));
+    const unknown = [...properties.keys()].filter((name) => definitionOf(name) === undefined);
+    // node.id and broker.id share one value: report the problem only for the name that was given.
+    const problems = invalid.filter(({ name }) => given.has(name));
     for (const definition of brokerConfigs.values()) {
       if (definition.required && !properties.has(definition.name)) {
         problems.push({ name: definition.name, message: `${definition.name} must be set` });
@@ -227,4 +215,14 @@ function withNodeId(properties: Properties): Properties {
   const id = properties.get('node.id') ?? properties.get('broker.id');
   if (id === undefined) return properties;
   return new Map([...properties, ['node.id', id], ['broker.id', properties.get('broker.id') ?? id]]);
+}
+
+/** The values that their definitions refuse, whatever the other configs are. */
+export function valueProblems(properties: Properties): ConfigProblem[] {
+  const isOlder = isBeforeKafka4(properties.get(IMITATED_RELEASE));
+  return [...properties].flatMap(([name, text]) => {
+    const definition = definitionOf(name);
+    const parsed = definition && (isOlder ? withOlderLimit(definition) : definition).parse(text);
+    return parsed !== undefined && 'message' in parsed ? { ...parsed, name } : [];
+  });
 }

@@ -24,12 +24,16 @@ export interface HuntFlags {
   readonly faults?: string;
   readonly junit?: string;
   readonly contents?: readonly string[];
+  /** False with `--no-project-file`. */
+  readonly projectFile?: boolean;
   readonly config?: ReadonlyMap<string, string>;
 }
 
 export interface HuntOptions extends HuntFlags {
   /** The command; empty if `input` replaces it. */
   readonly words: readonly string[];
+  /** The project's file, which is the first of `contents`. */
+  readonly projectPath?: string | undefined;
   readonly dependencies: readonly Dependency[];
   /** The ids of the scenarios that `only` names. */
   readonly scenarioIds?: readonly string[];

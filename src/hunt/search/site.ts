@@ -61,6 +61,8 @@ export async function openSite(
       // With an application, a fixed port is that of the relay.
       schemaRegistryPort: app === undefined ? schemaRegistryPort : 0,
       files,
+      brokers: 3,
+      security: false,
       port,
       logger: { ...silentLogger },
       ...(seed !== undefined && { turbulence: { seed } }),

@@ -1,10 +1,10 @@
 /** What the command calls. Each part loads on first use, so that a start without contents loads none. */
 import type * as Apply from './apply/apply-files.ts';
-import type * as Filling from './loading/fill.ts';
+import type * as Input from './files/contents-input.ts';
 import type * as Loading from './loading/initial-contents.ts';
 
-export const readContents: typeof Filling.readAllContents = async (...args) =>
-  (await import('./loading/fill.ts')).readAllContents(...args);
+export const readContents: typeof Input.readAllContents = async (...args) =>
+  (await import('./files/contents-input.ts')).readAllContents(...args);
 
 export const loadContents: typeof Loading.loadContents = async (...args) =>
   (await import('./loading/initial-contents.ts')).loadContents(...args);

@@ -6,7 +6,8 @@ import { openImage } from '../image/index.ts';
 import { finishStart } from './ending/finish-start.ts';
 import type { ReadyEvent } from './ending/ready-event.ts';
 import { readyOutput } from './ending/ready-message.ts';
-import type { StartOptions } from '../settings/index.ts';
+import { withKeptPorts } from './project/kept-ports.ts';
+import type { Start } from './read-start.ts';
 import { prepareStart, readStartPlan, type StartPlan } from './plan/start-plan.ts';
 import { exitWith, isUserError, openLog, Stopping } from '../process/index.ts';
 import { filesOfContents } from './project/inputs.ts';
@@ -28,13 +29,11 @@ import type { Host, Running, RunningBrokers, TestKit } from './runners/running.t
 
 /**
  * Runs a broker, a controller or a local cluster until the process is stopped.
- * @param warnings those of the caller, which belong into the log
  * @param onReady starts a command of the user instead of printing the ready message
  */
 export async function launch(
-  options: StartOptions,
+  { options, contents, warnings }: Start,
   testKit: TestKit,
-  warnings: readonly string[],
   onReady?: (plan: StartPlan, running: RunningBrokers, stopping: Stopping, ready: ReadyEvent) => void,
 ): Promise<void> {
   const supervisor = findSupervisor();
@@ -51,16 +50,20 @@ export async function launch(
   if (supervisor === undefined) for (const warning of warnings) logger.warn(warning);
   try {
     if (supervisor !== undefined) await joinProject(supervisor.nodeId);
-    let registration = options.detach === true ? await registerDetached(options, stopping, testKit) : undefined;
+    const files = filesOfContents(contents);
+    const registers = options.check !== true;
+    let registration =
+      registers && options.detach === true ? await registerDetached(options, stopping, files) : undefined;
     // `ottla run --compose` waits for this start. Other starts register after their ready message, which then comes earlier.
-    if (options.compose !== undefined) registration ??= await registerForeground(options, stopping);
+    if (registers && options.compose !== undefined) registration ??= await registerForeground(options, stopping);
     const container = options.image === undefined ? undefined : openImage(options, process.env, logger);
     if (options.writeProperties !== undefined) return container?.writeProperties(options.writeProperties);
-    const contents = await testKit.readContents(options);
-    const files = filesOfContents(contents);
     const input = { logger, variables: process.env, contents, container };
-    const plan = await (options.mode === 'compose' ? readComposePlan(options, input) : readStartPlan(options, input));
+    const planned = await (options.mode === 'compose'
+      ? readComposePlan(options, input)
+      : readStartPlan(options, input));
     if (options.check === true) return;
+    const plan = await withKeptPorts(planned, logger);
     registration?.planned(dataFoldersOf(plan));
     prepareStart(plan, logger);
     const environment = {
@@ -86,7 +89,7 @@ export async function launch(
     if (registration !== undefined) recordReady(registration, options, { plan, running, ready, files });
   } catch (error) {
     if (!isUserError(error)) throw error;
-    exitWith(await withOccupant(error, options.compose !== undefined));
+    exitWith(await withOccupant(error, options));
   }
 }
 

@@ -11,6 +11,7 @@ import {
 import { openEvidence, saveEvidence } from './ending/evidence.ts';
 import { readyMessage } from './ending/ready-message.ts';
 import { reportTurbulence } from './ending/report-turbulence.ts';
+import type { Start } from './read-start.ts';
 import { launch } from './launch.ts';
 import type { StartOptions } from '../settings/index.ts';
 import { exitWith, isUserError, isVerbose, Stopping, temporaryFolder, UserCommand } from '../process/index.ts';
@@ -22,30 +23,32 @@ import { readTestBrokerReports, RUN_VARIABLE, type SurroundingRun } from './plan
 const OF_APPLICATION = /^(KAFKA_|SCHEMA_REGISTRY_|CLUSTER_ID$)/;
 
 /** Starts the brokers, runs the command, stops the brokers, and exits with the code of the command. */
-export async function runWithBrokers(given: StartOptions, words: readonly string[], testKit: TestKit): Promise<void> {
+export async function runWithBrokers(start: Start, words: readonly string[], testKit: TestKit): Promise<void> {
   try {
-    await run(given, words, testKit);
+    await run(start, words, testKit);
   } catch (error) {
     if (!isUserError(error)) throw error;
     exitWith(error);
   }
 }
 
-async function run(given: StartOptions, words: readonly string[], testKit: TestKit): Promise<void> {
+async function run(start: Start, words: readonly string[], testKit: TestKit): Promise<void> {
+  const { options: given } = start;
+  if (given.projectPath !== undefined) process.stderr.write(`ottla: Using ${given.projectPath}\n`);
   const inherited = { ...process.env };
   // A compose file may refer to them, and its brokers do not read them.
   if (given.compose === undefined)
     for (const name of Object.keys(inherited)) if (OF_APPLICATION.test(name)) Reflect.deleteProperty(process.env, name);
   // A run inside another one makes its own report.
   Reflect.deleteProperty(process.env, RUN_VARIABLE);
-  const service = await runningCompose(given, testKit);
+  const service = await runningCompose(start);
   if (service !== undefined)
     return new Stopping(silentLogger, true).follow(startCommand(words, given, inherited, service).command, (code) =>
       endFaults(service).then(() => code),
     );
   const { evidence } = given;
   const options = { ...given, ...(evidence !== undefined && { copyLog: openEvidence(evidence) }) };
-  await launch(options, testKit, [], (plan, running, stopping, ready) => {
+  await launch({ ...start, options }, testKit, (plan, running, stopping, ready) => {
     // Standard output belongs to the command.
     if (isVerbose(options)) process.stderr.write(readyMessage(ready));
     else for (const line of ready.compose?.lines ?? []) process.stderr.write(`ottla: ${line}\n`);

@@ -51,6 +51,18 @@ async function knownAt(folder: string, known: readonly Known[]): Promise<Project
   return undefined;
 }
 
+export const PROJECT_FILE = 'ottla.yaml';
+
+/** That of this folder or the nearest above it, which is the root of the project. The search does not leave a git repository. */
+export function projectFileOf(start: string): string | undefined {
+  for (let folder = realPath(start); ; folder = dirname(folder)) {
+    if (exists(join(folder, PROJECT_FILE))) return join(folder, PROJECT_FILE);
+    if (isLast(folder)) return undefined;
+  }
+}
+
+const isLast = (folder: string): boolean => dirname(folder) === folder || exists(join(folder, '.git'));
+
 /** The project of exactly this folder, which may be a new one. Undefined if the user has no home folder. */
 export async function projectAt(folder: string, variables: Variables): Promise<Project | undefined> {
   const [root, path] = [stateFolder(variables), realPath(folder)];
@@ -60,7 +72,7 @@ export async function projectAt(folder: string, variables: Variables): Promise<P
 }
 
 /**
- * That of this folder or the nearest above it. The search does not leave a git repository. A first start that has failed may have been
+ * That of this folder or the nearest above it. The search ends at a project's file, and does not leave a git repository. A first start that has failed may have been
  * in the wrong folder, so a project above it comes first.
  * @param prefersFailedStart returns the project of such a start instead, so that a wipe deletes the data that it has left
  */
@@ -77,7 +89,7 @@ export async function nearestProject(
     if (record && (record.service ?? (await project?.running()))) return project;
     if (record !== undefined && (prefersFailedStart || record.dataFolders.length > 0)) failed ??= project;
     if (failed !== undefined && prefersFailedStart) return failed;
-    if (dirname(folder) === folder || exists(join(folder, '.git'))) return failed;
+    if (isLast(folder) || exists(join(folder, PROJECT_FILE))) return failed;
   }
 }
 

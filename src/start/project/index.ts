@@ -1,8 +1,8 @@
-/** A project is the folder in which `ottla start` was called. This module finds its broker, and tells it from other clusters. */
-export { allProjects, nearestProject, projectAt, runningProjects } from './finding.ts';
+/** A project is the folder of an `ottla.yaml`, or else that in which `ottla start` was called. This module finds its broker, and tells it from other clusters. */
+export { allProjects, nearestProject, PROJECT_FILE, projectAt, projectFileOf, runningProjects } from './finding.ts';
 export { healthOf, problemsIn, servicesOf, settled } from './health.ts';
 export { DETACHED_VARIABLE, Project, WATCH_MS } from './project.ts';
-export { type ProjectRecord, type ProjectService } from './record.ts';
+export type { KeptPorts, ProjectRecord, ProjectService, StartCall } from './record.ts';
 export {
   checkDefaultCluster,
   DEFAULT_BROKER,

@@ -5,6 +5,27 @@ interface Address {
   readonly port: number;
 }
 
+export interface KeptPorts {
+  readonly brokers: readonly {
+    /** By the name of the listener. */
+    readonly listeners: Readonly<Record<string, number>>;
+    readonly metricsPort: number | undefined;
+  }[];
+  readonly registryPort: number | undefined;
+  readonly consolePort: number | undefined;
+  readonly proxyPort: number | undefined;
+}
+
+/** How the user has called `ottla start`. */
+export interface StartCall {
+  /** Undefined if one of them has a secret. */
+  readonly words: readonly string[] | undefined;
+  /** The names of the variables that have set configs. */
+  readonly variables: readonly string[];
+  /** The working directory, relative to the project. */
+  readonly folder: string;
+}
+
 /** What a start has opened. */
 export interface ProjectService {
   readonly readyMessage: string;
@@ -17,6 +38,7 @@ export interface ProjectService {
   readonly controlUrl?: string | undefined;
   readonly controlToken?: string | undefined;
   readonly metricsUrls?: readonly string[];
+  readonly ports?: KeptPorts;
   readonly secureFolder?: string | undefined;
   /** One listener of each broker. */
   readonly brokers: readonly (Address & { readonly hasTls: boolean })[];
@@ -42,6 +64,8 @@ export interface ProjectRecord {
   readonly service?: ProjectService | undefined;
   /** The flags of this start that decide where its data is. */
   readonly dataFlags?: Readonly<Record<string, string>>;
+  /** For `ottla restart`. */
+  readonly call?: StartCall;
   readonly dataFolders: readonly string[];
   readonly exitCode?: number | undefined;
 }

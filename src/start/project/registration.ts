@@ -3,7 +3,7 @@ import { isAbsolute, join } from 'node:path';
 import { diskFileSystem, every, folderId, isFileError, isInside, realPath, systemClock } from '../../base/index.ts';
 import { differences, type Inputs } from './differences.ts';
 import { exists, namesIn, WATCH_MS, type Project } from './project.ts';
-import { movedTo, type ProjectRecord, type ProjectService } from './record.ts';
+import { movedTo, type ProjectRecord, type ProjectService, type StartCall } from './record.ts';
 
 /**
  * Undefined if a process of the project is left. Rejects with FileError.
@@ -12,7 +12,7 @@ import { movedTo, type ProjectRecord, type ProjectService } from './record.ts';
  */
 export function register(
   project: Project,
-  start: { readonly isDetached: boolean; readonly dataFlags: Inputs },
+  start: { readonly isDetached: boolean; readonly dataFlags: Inputs; readonly call: StartCall },
   onStop: () => void,
 ): Promise<Registration | undefined> {
   const startedMs = Math.round(systemClock.now() - systemClock.elapsed());

@@ -1,4 +1,6 @@
 /** The options of a start, and how they become the configs and folders of one node. */
+export { CLUSTER_FLAGS, longFlag, MAX_BROKERS, type ClusterFlagName, type FlagKind } from './cluster-flags.ts';
+export { clusterOf, releaseText } from './cluster-settings.ts';
 export { defaultListeners } from './default-listeners.ts';
 export { hasOwnCluster, quorumToJoin, refuseDynamicQuorum } from './dynamic-quorum.ts';
 export {
@@ -27,11 +29,12 @@ export { propertiesText } from './properties-text.ts';
 export { refuseRemoteStorage } from './remote-storage.ts';
 export { resolveStart, type Caller } from './resolve-start.ts';
 export {
-  contentsSources,
+  DEFAULT_CONSOLE_PORT,
   DEFAULT_DATA_DIR,
   DEFAULT_METRICS_PORT,
   DEFAULT_PORT,
   DEFAULT_REGISTRY_PORT,
+  DEFAULT_SECURE_FOLDER,
   LOCAL_CONTROL,
   MAX_TURBULENCE_SEED,
   proxyEndpointOf,
@@ -39,6 +42,7 @@ export {
   type ComposeOptions,
   type ConfigFlags,
   type ConsoleFlags,
+  type ContentsSource,
   type ControlEndpoint,
   type FindingFlags,
   type StartFlags,

@@ -3,6 +3,8 @@ import { UnusableConfigError } from '../../broker/index.ts';
 import { metricsConfigs } from '../../metrics/index.ts';
 import { registryConfigs } from '../../schemas/registry/index.ts';
 import { isVerbose, temporaryFolder } from '../process/index.ts';
+import type { Contents } from '../../operations/target/index.ts';
+import { clusterOf, withCluster } from './cluster-settings.ts';
 import { LOCAL_CONTROL, wordsOf, type KitFlags, type StartFlags, type StartOptions } from './start-options.ts';
 
 /** `kit` is a test in this process. */
@@ -12,15 +14,54 @@ function refuse(name: string, problem: string): never {
   throw new UnusableConfigError([{ name, message: `${name} ${problem}` }]);
 }
 
-/** Chooses the mode, and adds the caller's defaults. Throws UnusableConfigError for flags that do not fit together. */
-export function resolveStart(given: StartFlags, caller: Caller): StartOptions {
+/**
+ * Adds the property `cluster` of the contents and the caller's defaults, and chooses the mode. Throws UnusableConfigError for flags
+ * that do not fit together.
+ * @param warn gets a sentence about settings of the contents that have no effect
+ */
+export function resolveStart(
+  ofUser: StartFlags,
+  caller: Caller,
+  contents: readonly Contents[] = [],
+  warn: (text: string) => void = () => {},
+): StartOptions {
+  const cluster = clusterOf(contents);
+  const isOfTest = caller === 'kit' || ofUser.startedBy !== undefined;
+  const { flags: given, taken, displaced } = withCluster(ofUser, cluster, isOfTest || caller === 'run');
+  for (const name of displaced)
+    warn(
+      `cluster.${name} has no effect, because ${isOfTest && name === 'compose' ? 'only `ottla start` and `ottla run` start a compose file' : 'a flag takes its place'}`,
+    );
+  const hasSchemas = contents.some(({ schemas }) => schemas !== undefined);
+  // A test has no registry unless it asks for one, which its contents can do too.
+  const addsRegistry =
+    isOfTest &&
+    !given.schemaRegistry &&
+    (hasSchemas || cluster.schemaRegistry === true) &&
+    !given.config?.has(registryConfigs.listener);
+  return withMode(
+    {
+      ...given,
+      ...(addsRegistry && { schemaRegistry: true, schemaRegistryPort: 0 }),
+      ...(given.startedBy !== undefined &&
+        given.secure === true &&
+        taken.includes('secure') && { secure: temporaryFolder() }),
+    },
+    caller,
+    { fromFile: taken, needsRegistry: hasSchemas || given.projectPath !== undefined },
+  );
+}
+
+function withMode(
+  given: StartFlags,
+  caller: Caller,
+  implied: Pick<StartOptions, 'fromFile' | 'needsRegistry'>,
+): StartOptions {
   refuseLoneFlags(given);
   const { compose, withServices, build, controllers, brokerPort, ...flags } =
     caller === 'run' ? withDefaultsOfRun(given) : given;
   const { control, turbulence, faults, startedBy } = flags;
-  // The packages turn the registry off unless a test asks for it, which schemas in its contents do too.
-  const isRegistryForSchemas = caller === 'kit' || (startedBy !== undefined && !flags.schemaRegistry);
-  const options = { ...(flags.detach && { logFormat: 'text' as const }), ...flags, isRegistryForSchemas };
+  const options = { ...(flags.detach && { logFormat: 'text' as const }), ...flags, ...implied };
   if (compose !== undefined) {
     const { port, brokers, from, secure, acls, image, idsFromZero, writeProperties, ...others } = options;
     const hidden = { image, 'ids-from-zero': idsFromZero, 'write-properties': writeProperties };

@@ -9,6 +9,9 @@ export const DEFAULT_DATA_DIR = './data';
 export const DEFAULT_METRICS_PORT = 9404;
 /** The port of Confluent's Schema Registry. */
 export const DEFAULT_REGISTRY_PORT = 8081;
+/** The port of Confluent's Control Center. With 8080, the broker would take the port of many applications. */
+export const DEFAULT_CONSOLE_PORT = 9021;
+export const DEFAULT_SECURE_FOLDER = './ottla-security';
 /** Fits the integers of the packages for other languages. */
 export const MAX_TURBULENCE_SEED = 2 ** 31 - 1;
 
@@ -103,6 +106,8 @@ interface CommonFlags extends ConfigFlags, ConsoleFlags, LogOptions {
   /** Whether the caller waits for the ready signal of this process, and then ends. */
   readonly detach?: true;
   readonly check?: boolean;
+  /** The path of the project's file, which is the first of `contents` if it has any. */
+  readonly projectPath?: string | undefined;
   /** The values of the flags that the user has set, by their long names. */
   readonly givenFlags?: ReadonlyMap<string, unknown>;
   /** The package that has started the broker. Advice is in its language. */
@@ -164,8 +169,10 @@ export type StartFlags = CommonFlags & NodeFlags & KitFlags & TestClusterFlags &
 type Without<Flags> = { readonly [Name in keyof Flags]?: never };
 
 interface Resolved extends CommonFlags {
-  /** Whether schemas in the contents turn the registry on, because it is only off by default. */
-  readonly isRegistryForSchemas?: boolean;
+  /** Whether the start fails if the default port of the registry is taken, instead of going on without it. */
+  readonly needsRegistry?: boolean;
+  /** The settings that come from a contents file. */
+  readonly fromFile?: readonly (keyof StartFlags)[];
 }
 
 /** A node in this process, or a local cluster with a process for each broker. */
@@ -194,9 +201,6 @@ export type StartOptions = ServerOptions | TestOptions | ComposeOptions;
 
 /** Names a flag in a message, in the words of the front end. */
 export const wordsOf = ({ spelling = String }: Pick<StartFlags, 'spelling'>): ((flag: string) => string) => spelling;
-
-export const contentsSources = ({ contents = [], topics }: StartOptions): readonly ContentsSource[] =>
-  topics === undefined ? contents : [...contents, { topics }];
 
 /** Undefined if the proxy is off. */
 export function proxyEndpointOf(options: StartOptions): ProxyEndpoint | undefined {

@@ -184,20 +184,20 @@ export function metricsListener(given: Properties, options: StartOptions): strin
   const { host = defaultHost(given, options), metricsPort, metrics } = options;
   const configured = given.get(metricsConfigs.listener);
   if (metricsPort !== undefined) return withPort(configured || addressText({ host, port: 0 }), metricsPort);
-  return metrics ? (configured ?? `localhost:${DEFAULT_METRICS_PORT}`) : '';
+  return metrics ? (configured ?? `localhost:${options.port === 0 ? 0 : DEFAULT_METRICS_PORT}`) : '';
 }
 
-/** Returns whether the default applies, because no config or flag sets or disables the listener. */
+/** Returns whether a broker may go on without the registry, because nobody has asked for it. */
 export function chooseRegistryListener(
   given: Map<string, string>,
-  { schemaRegistryPort, schemaRegistry }: StartOptions,
+  { port, schemaRegistryPort, schemaRegistry, needsRegistry }: StartOptions,
 ): boolean {
   const { listener } = registryConfigs;
   if (schemaRegistryPort !== undefined) given.set(listener, withPort(given.get(listener), schemaRegistryPort));
   else if (!schemaRegistry) given.set(listener, '');
   else if (!given.has(listener)) {
-    given.set(listener, `localhost:${DEFAULT_REGISTRY_PORT}`);
-    return true;
+    given.set(listener, `localhost:${port === 0 ? 0 : DEFAULT_REGISTRY_PORT}`);
+    return needsRegistry !== true;
   }
   return false;
 }

@@ -13,6 +13,7 @@ export type {
   RecordFile,
   OffsetsToCommit,
   AclToCreate,
+  ClusterSettings,
   Contents,
   CompatibilityLevel,
   Bytes,

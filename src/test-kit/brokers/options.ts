@@ -1,8 +1,8 @@
 /** Translates the options of `startBroker` and `startCluster` for the planner, which names them in its messages. */
 import * as v from 'valibot';
 import { MAX_PORT, silentLogger } from '../../base/index.ts';
-import { MAX_BROKERS, MAX_CONTROLLERS, prepareStart, readStartPlan, surroundingRun } from '../../start/launch/index.ts';
-import { resolveStart, type StartFlags } from '../../start/settings/index.ts';
+import { hasContents, MAX_CONTROLLERS, prepareStart, readStartPlan, surroundingRun } from '../../start/launch/index.ts';
+import { clusterOf, MAX_BROKERS, resolveStart, type StartFlags } from '../../start/settings/index.ts';
 import { imitationConfigs } from '../../server/index.ts';
 import {
   about,
@@ -87,11 +87,22 @@ async function settingsOf(options: TestClusterOptions, schema: Schema, defaultBr
   check(schema, options, 'the options');
   const { files = [], logger = silentLogger, turbulence } = options;
   const stated = Object.entries(options).filter(([name]) => name in contentsProperties);
-  const contents = await readAllContents([...files, Object.fromEntries(stated)]);
-  const { properties, credentials } = options.security === true ? await secure(usersOf(contents)) : {};
+  const all = await readAllContents([...files, Object.fromEntries(stated)]);
+  const cluster = clusterOf(all);
+  const contents = all.filter(hasContents);
+  const { properties, credentials } =
+    (options.security ?? cluster.secure) === true ? await secure(usersOf(contents)) : {};
   if (credentials !== undefined) contents.push({ users: { [credentials.username]: credentials.password } });
+  // The keys of a test are in memory, so its authorizer is turned on as ACLs do it.
+  if (cluster.acls === true && credentials !== undefined) contents.push({ acls: [] });
   const warnings = { ...silentLogger, warn: (message: string) => warn(logger, message) };
-  const plan = await readStartPlan(resolveStart(flagsOf(options, defaultBrokers), 'kit'), {
+  const brokers = defaultBrokers && (cluster.brokers ?? defaultBrokers);
+  const rules = [
+    ...contents.map((each) => ({ ...each, cluster: {} })),
+    { cluster: { ...cluster, secure: false, acls: false, ...(options.strict === false && { strict: false }) } },
+  ];
+  const resolved = resolveStart(flagsOf(options, brokers), 'kit', rules, warnings.warn);
+  const plan = await readStartPlan(resolved, {
     logger: warnings,
     variables: {},
     contents,
@@ -102,7 +113,7 @@ async function settingsOf(options: TestClusterOptions, schema: Schema, defaultBr
   // Jest and Vitest do not tell a broker that a test has failed, and without the seed nobody could repeat it.
   if (turbulence !== undefined && turbulenceSeed !== turbulence.seed)
     warn(logger, `turbulence has the random seed ${turbulenceSeed}`);
-  const proxy = options.proxy === true ? ANY_LOCAL_PORT : undefined;
+  const proxy = (options.proxy ?? resolved.proxyPort !== undefined) ? ANY_LOCAL_PORT : undefined;
   return { settings: { ...plan, logger, security: credentials, turbulenceSeed, proxy }, contents: contents.splice(0) };
 }
 

@@ -110,6 +110,8 @@ class Process:
                 self._delete_keys()
         if not self._is_ready:
             raise OttlaError(f"ottla did not start:\n{self.output}")
+        # A contents file can ask for it too.
+        self.keys = self.ready.get("secureFolder")
 
     @property
     def control_port(self) -> int:

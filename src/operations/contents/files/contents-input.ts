@@ -13,6 +13,7 @@ import {
   type Path,
 } from '../../../input/index.ts';
 import type { SchemaFile } from '../../../schemas/registry/index.ts';
+import { checkedCluster } from './cluster-schema.ts';
 import { contentsFile } from './contents-schema.ts';
 import { withPasswords, type Variables } from './passwords.ts';
 import type { Contents, RecordFile } from '../../target/index.ts';
@@ -81,8 +82,13 @@ export async function readAllContents(
   try {
     for (const source of sources)
       if (typeof source !== 'string') {
-        const mistakes = mistakesOf(source).map(({ text }) => text);
-        all.push(await withImports(checked(source, mistakes), undefined, imported));
+        const found = mistakesOf(source);
+        const cluster = clusterIn(source, '.', found);
+        const contents = checked(
+          source,
+          found.map(({ text }) => text),
+        );
+        all.push(await withImports({ ...contents, ...(cluster && { cluster }) }, undefined, imported));
       } else {
         const bytes = readFile(source);
         const documents = await documentsOf(source, bytes);
@@ -105,6 +111,12 @@ const mistakesOf = (contents: unknown): Mistake[] =>
     text: text.replace(/^(users\.[^:]*:).*(?= must be )/s, '$1…'),
   }));
 
+/** @param found gets further mistakes */
+const clusterIn = ({ cluster }: Contents, folder: string, found: Mistake[]): Contents['cluster'] =>
+  cluster && found.every(({ path }) => path[0] !== 'cluster')
+    ? checkedCluster(cluster, folder, (each) => found.push(each))
+    : undefined;
+
 /** Throws the mistakes. Replaces the parts that are null by empty ones. */
 function checked(contents: Contents, mistakes: readonly string[]): Contents {
   if (mistakes.length > 0) throw new Error(shortened(mistakes, MAX_MISTAKES).join('\n'));
@@ -122,6 +134,7 @@ async function contentsOf(
   const given = document.value as Contents;
   const found = mistakesOf(given);
   const users = withPasswords(given.users, variables, (mistake) => found.push(mistake));
+  const cluster = clusterIn(given, dirname(path), found);
   const isSmallJson = document.lineOf === undefined && bytes.length <= MAX_EXAMINED_JSON_BYTES;
   const needsLines = found.length > 0 && isSmallJson;
   const { lineOf } = (needsLines ? (await yamlOf(path, bytes).catch(() => []))[0] : undefined) ?? document;
@@ -143,7 +156,7 @@ async function contentsOf(
   } catch (cause) {
     throw new Error(`${path}: ${(cause as Error).message}`, { cause });
   }
-  return { ...contents, ...(users && { users }) };
+  return { ...contents, ...(users && { users }), ...(cluster && { cluster }) };
 }
 
 /** A key, value or header without a schema is stored as text, and `1.10` is another text than `1.1`. */

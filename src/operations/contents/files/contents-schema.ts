@@ -21,6 +21,7 @@ import {
 } from '../../../input/index.ts';
 import { COMPATIBILITY_LEVELS } from '../../../schemas/registry/index.ts';
 import { recordProperties, recordSchema, type AclToCreate, type Contents } from '../../target/index.ts';
+import { clusterSchema } from './cluster-schema.ts';
 
 /** What topicctl, Terraform, Strimzi and admin clients call our properties, in lower case and without `_`, `-` and `.`. */
 const OTHER_NAMES: Readonly<Record<string, RegExp>> = {
@@ -155,6 +156,7 @@ const quota = part(
 const offset = about('-1 stands for no offset', integerOrUnset);
 
 export const contentsProperties = {
+  cluster: about('How the cluster starts, as the flags of ottla start say it', orEmpty(clusterSchema)),
   topics: about('Names, or names with partitions and configs', orEmpty(listOf(v.union([text, topic])))),
   schemas: about('By subject: a schema, or a list of its versions', orEmpty(mapOf(v.union([schema, listOf(schema)])))),
   records: about(

@@ -30,7 +30,7 @@ import {
   type RecordToAppend,
   type ClusterAccess,
 } from '../../target/index.ts';
-import { ContentsError, isRecordFile, readAllContents } from '../files/contents-input.ts';
+import { ContentsError, isRecordFile } from '../files/contents-input.ts';
 import { entityText, withCurrentValues } from '../files/quotas.ts';
 import { recordsInSteps } from '../files/record-file.ts';
 import { addSubject, existingSubjects, type Undo } from '../files/schemas.ts';
@@ -105,8 +105,6 @@ async function addSubjects(
   for (const [name] of open) if (await importVersions(target, name, all, undoOf(name))) imported.add(name);
   for (const [name, subject] of open) await addSubject(target, name, subject, imported.has(name) ? [] : undoOf(name));
 }
-
-export { readAllContents };
 
 export const fillRunning = (
   running: ContentsTarget,

@@ -71,10 +71,38 @@ export interface AclToCreate {
 }
 
 /**
+ * How the cluster starts. Each property is the flag of `ottla start` with that name, and a flag or an option takes precedence. Paths
+ * are relative to the contents file. Tests leave out the ports and folders, which are for `ottla start`.
+ */
+export interface ClusterSettings {
+  readonly brokers?: number;
+  readonly as?: string | number;
+  readonly strict?: boolean;
+  readonly secure?: boolean;
+  readonly acls?: boolean;
+  readonly config?: Readonly<Record<string, string | number | boolean>>;
+  readonly compose?: string | readonly string[];
+  readonly remoteStorage?: string;
+  readonly schemaRegistry?: boolean;
+  readonly proxyPort?: number;
+  /** `auto` is `--port 0`. */
+  readonly port?: number | 'auto';
+  readonly dataDir?: string;
+  readonly memory?: boolean;
+  readonly from?: string;
+  readonly schemaRegistryPort?: number;
+  readonly metrics?: boolean;
+  readonly metricsPort?: number;
+  readonly console?: boolean;
+  readonly consolePort?: number;
+}
+
+/**
  * Initial contents of a broker, which apply whole or not at all. Topics, subjects and groups that exist in its data directory are not
  * changed.
  */
 export interface Contents {
+  readonly cluster?: ClusterSettings;
   readonly topics?: readonly DeclaredTopic[];
   /** The schema of each subject, or its versions. They turn on the schema registry of a test broker. */
   readonly schemas?: Readonly<Record<string, SchemaToRegister | readonly SchemaToRegister[]>>;

@@ -1,10 +1,10 @@
 /** The environment in which `ottla run` starts its command. */
 import { resolve } from 'node:path';
+import { DEFAULT_SECURE_FOLDER } from '../../settings/index.ts';
 import { diskFileSystem, isLoopback } from '../../../base/index.ts';
 import type { ProjectService } from '../../project/index.ts';
 import { formatAddress } from '../../../adapters/http/index.ts';
 import { readPropertiesFile, type Properties } from '../../../config/index.ts';
-import { DEFAULT_SECURE_FOLDER } from '../plan/secure-folder.ts';
 import type { RunningBrokers } from '../runners/running.ts';
 import type { StartPlan } from '../plan/start-plan.ts';
 import { clientAddresses } from './ready-event.ts';

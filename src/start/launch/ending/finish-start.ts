@@ -10,11 +10,10 @@ import { UNFINISHED_CONTENTS, unfinishedContentsWarning } from '../../../storage
 import { followController, writeImageState } from '../../image/index.ts';
 import { warnOfLowerMinIsr } from '../runners/cluster-controller.ts';
 import type { Supervisor } from '../runners/supervisor.ts';
-import { proxyEndpointOf, type InitialContents } from '../../settings/index.ts';
+import { DEFAULT_SECURE_FOLDER, proxyEndpointOf, type InitialContents } from '../../settings/index.ts';
 import type { Host, Running, RunningBrokers } from '../runners/running.ts';
 import type { StartPlan } from '../plan/start-plan.ts';
 import { foldersOnDisk } from '../plan/plan.ts';
-import { DEFAULT_SECURE_FOLDER } from '../plan/secure-folder.ts';
 import { clientAddresses, controllerReadyEvent, readyEvent, type OpenTool, type ReadyEvent } from './ready-event.ts';
 import { startConsole, type StartedConsole } from './start-console.ts';
 import { proxyWarnings, startProxy } from './start-proxy.ts';

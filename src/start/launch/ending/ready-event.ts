@@ -43,6 +43,10 @@ export interface ReadyEvent {
   readonly registryUrl?: string | undefined;
   readonly proxyUrl?: string | undefined;
   readonly consoleUrl?: string | undefined;
+  /** The `ottla.yaml` that the start has read. */
+  readonly projectFile?: string | undefined;
+  /** The folder with the settings for clients, of `--secure`. */
+  readonly secureFolder?: string | undefined;
   readonly compose?: ComposeReport | undefined;
   /** Sentences for people: who can connect, and where old records are. */
   readonly notes: readonly string[];
@@ -83,6 +87,8 @@ export async function readyEvent(
     registryUrl: registry && formatUrl(registry),
     proxyUrl: proxy?.url,
     consoleUrl: webConsole?.url,
+    projectFile: plan.options.projectPath,
+    secureFolder: secure?.path,
     compose,
     notes: [
       ...loopbackOnly(plan.options, settings),

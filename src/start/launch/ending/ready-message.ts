@@ -9,6 +9,7 @@ export function readyMessage(ready: ReadyEvent): string {
   const lines = [
     ...(ready.controlUrl === undefined ? [] : [`Control API: ${ready.controlUrl}/openapi.json`]),
     ...listenerLines(ready),
+    ...(ready.projectFile === undefined ? [] : [`Using ${ready.projectFile}`]),
     ...ready.notes,
     ...at('Metrics and health are', ready.metricsUrls?.join(', ')),
     ...at('The schema registry is', ready.registryUrl),

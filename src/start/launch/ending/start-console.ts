@@ -2,15 +2,12 @@ import { isLoopback, type Logger } from '../../../base/index.ts';
 import { needsTls, openConsole, type ConsoleTarget, type OpenConsole } from '../../../front-ends/console/index.ts';
 import type { HttpSecurity } from '../../../adapters/http/index.ts';
 import { ListenError } from '../../../server/index.ts';
-import type { ConsoleFlags } from '../../settings/index.ts';
+import { DEFAULT_CONSOLE_PORT, type ConsoleFlags } from '../../settings/index.ts';
 import type { RunningBrokers } from '../runners/running.ts';
 import type { StartPlan } from '../plan/start-plan.ts';
 import { httpRequiresSignIn } from '../../../broker/index.ts';
 import { hasSecurity } from './open-access.ts';
 import type { OpenTool } from './ready-event.ts';
-
-/** The port of Confluent's Control Center. With 8080, the broker would take the port of many applications. */
-export const DEFAULT_CONSOLE_PORT = 9021;
 
 interface Served {
   readonly target: () => ConsoleTarget;
@@ -59,7 +56,7 @@ export async function startConsole(
   try {
     const secure = endpoint.hasTls ? (await security(endpoint))?.secure : undefined;
     // Brokers on free ports run side by side, so none takes the usual port.
-    const defaultPort = settings.listeners[0]?.port === 0 ? 0 : DEFAULT_CONSOLE_PORT;
+    const defaultPort = flags.port === 0 || settings.listeners[0]?.port === 0 ? 0 : DEFAULT_CONSOLE_PORT;
     const opened = await listenForBrowsers(flags, { target, logger, secure }, defaultPort);
     const isOpen =
       (!isLocal || hasSecurity(settings)) &&

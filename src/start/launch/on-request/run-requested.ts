@@ -1,7 +1,8 @@
 import { asError, systemClock, systemRandom } from '../../../base/index.ts';
 import { finishStart } from '../ending/finish-start.ts';
 import { readyOutput } from '../ending/ready-message.ts';
-import type { StartOptions } from '../../settings/index.ts';
+import { readStart } from '../read-start.ts';
+import type { StartFlags, StartOptions } from '../../settings/index.ts';
 import { errorLines, isUserError, openLog } from '../../process/index.ts';
 import { runControlled } from '../runners/controlled.ts';
 import type { Host, TestKit } from '../runners/running.ts';
@@ -10,7 +11,7 @@ import { prepareStart, readStartPlan, type StartPlan } from '../plan/start-plan.
 export interface Requested {
   readonly flags: readonly string[];
   /** Returns undefined for flags with which `ottla start` would print something and end. */
-  readonly readFlags: (flags: readonly string[]) => StartOptions | undefined;
+  readonly readFlags: (flags: readonly string[]) => StartFlags | undefined;
   readonly testKit: TestKit;
   /** For the log of each broker. */
   readonly warnings: readonly string[];
@@ -49,17 +50,15 @@ const planCanShare = ({ settings: { config, remoteStorage } }: StartPlan): boole
 export async function runRequested(requested: Requested): Promise<boolean> {
   const { flags, readFlags, testKit, warnings, print, inputEnded } = requested;
   const startedMs = systemClock.elapsed();
-  const options = readFlags(flags);
-  if (options === undefined || !optionsCanShare(options)) return true;
-  const { logger, forBroker } = openLog(options, {}, print);
-  for (const warning of warnings) logger.warn(warning);
+  const given = readFlags(flags);
+  if (given === undefined) return true;
   let isReady = false;
   try {
-    const plan = await readStartPlan(options, {
-      logger,
-      variables: process.env,
-      contents: await testKit.readContents(options),
-    });
+    const { options, contents, ...start } = await readStart(given, 'start', testKit, false);
+    if (!optionsCanShare(options)) return true;
+    const { logger, forBroker } = openLog(options, {}, print);
+    for (const warning of [...warnings, ...start.warnings]) logger.warn(warning);
+    const plan = await readStartPlan(options, { logger, variables: process.env, contents });
     if (!planCanShare(plan)) return true;
     prepareStart(plan, logger);
     const host: Host = {

@@ -1,6 +1,6 @@
 /** Translates a compose file into the options of one start for each of its clusters. */
 import { resolve } from 'node:path';
-import { diskFileSystem } from '../../../base/index.ts';
+import { diskFileSystem, isLoopback } from '../../../base/index.ts';
 import { formatAddress } from '../../../adapters/http/index.ts';
 import { listenerForHttp, UnusableConfigError } from '../../../broker/index.ts';
 import { listenerProtocol, mergeProperties } from '../../../config/index.ts';
@@ -64,6 +64,7 @@ export async function readComposePlan(given: ComposeOptions, input: PlanInput): 
         error.problems.map(({ name, message }) => ({ name, message: `${services}: ${message}` })),
       );
     });
+    if (options.fromFile?.includes('compose') === true && host === undefined) refuseBeyondProject(plan);
     const { clusterId } = cluster;
     plans.push({
       ...plan,
@@ -113,6 +114,17 @@ function optionsOf(cluster: ComposeCluster, flags: ComposeOptions, folders: read
       ? { config: new Map(only.config).set('node.id', `${only.nodeId}`), dataDir: folders[0] }
       : { nodes: { brokers, controller: folders.at(-1) ?? MEMORY_FOLDER } }),
   };
+}
+
+/** A contents file has named the compose file, so the limits of `cluster` hold for its variables too. */
+function refuseBeyondProject({ brokers, schemaRegistry }: StartPlan): void {
+  const open = [schemaRegistry, ...brokers.flatMap(({ listeners, metrics }) => [...listeners, metrics.listener])];
+  const hasStorage = brokers.some(({ remoteStorage }) => (remoteStorage?.location.kind ?? 'memory') !== 'memory');
+  if (open.some((each) => each !== undefined && !isLoopback(each.host)) || hasStorage)
+    refuse(
+      'cluster.compose',
+      'names a file with a remote storage, or with a port beyond loopback: start it with --compose',
+    );
 }
 
 /** `ottla compose-override`. */

@@ -1,6 +1,5 @@
 import type { Logger } from '../../../base/index.ts';
 import { STANDARD_AUTHORIZER } from '../../../security/authorization/index.ts';
-import { registryConfigs } from '../../../schemas/registry/index.ts';
 import type { Contents } from '../../../operations/target/index.ts';
 import { gatherConfigs, type StartOptions } from '../../settings/index.ts';
 import type { Properties } from '../../../config/index.ts';
@@ -18,24 +17,19 @@ export interface PlanInput {
 
 const AUTHORIZER = 'authorizer.class.name';
 
-/** Turns on the registry for the schemas of the contents, and the authorizer for their ACLs. */
+/** Turns on the authorizer for the ACLs of the contents. */
 export function withImpliedOptions<T extends StartOptions>(
   options: T,
   { contents = [], variables, security }: PlanInput,
 ): T {
-  const needsRegistry =
-    options.isRegistryForSchemas === true &&
-    options.config?.has(registryConfigs.listener) !== true &&
-    contents.some(({ schemas }) => schemas !== undefined);
-  const withRegistry = needsRegistry ? { ...options, schemaRegistry: true, schemaRegistryPort: 0 } : options;
-  if (contents.every(({ acls }) => acls === undefined)) return withRegistry;
+  if (contents.every(({ acls }) => acls === undefined)) return options;
   const { given } = gatherConfigs(options, variables);
   // One node cannot turn it on for a cluster of several starts. The loading of the contents then refuses the ACLs.
   const hasOtherNodes = given.has('controller.quorum.voters') || given.has('controller.quorum.bootstrap.servers');
-  if (given.has(AUTHORIZER) || (hasOtherNodes && options.brokers === undefined)) return withRegistry;
-  if (options.secure !== undefined) return { ...withRegistry, acls: true };
+  if (given.has(AUTHORIZER) || (hasOtherNodes && options.brokers === undefined)) return options;
+  if (options.secure !== undefined) return { ...options, acls: true };
   const config = new Map(options.config).set(AUTHORIZER, STANDARD_AUTHORIZER);
   if (security !== undefined)
     config.set('super.users', [given.get('super.users') ?? [], `User:${security.user}`].flat().join(';'));
-  return { ...withRegistry, config };
+  return { ...options, config };
 }

@@ -38,9 +38,6 @@ export interface ControllerAddress {
   readonly port?: number;
 }
 
-/** More brokers would only compete for processors and memory. */
-export const MAX_BROKERS = 99;
-
 export const singleNode = (settings: NodeSettings): PlannedNodes => ({
   brokers: [settings],
   schemaRegistry: settings.schemaRegistry,

@@ -89,7 +89,7 @@ function portProblems(
   count: number,
   given: Properties,
 ): ConfigProblem[] {
-  const { control, schemaRegistry, schemaRegistryPort = DEFAULT_REGISTRY_PORT } = options;
+  const { control, schemaRegistry, schemaRegistryPort = options.port === 0 ? 0 : DEFAULT_REGISTRY_PORT } = options;
   const { port: metricsPort = 0 } =
     parseAddress(
       metricsListener(given, options)

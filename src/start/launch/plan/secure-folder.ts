@@ -10,9 +10,7 @@ import {
   readPropertiesFile,
   type Properties,
 } from '../../../config/index.ts';
-import { propertiesText, wordsOf, type StartOptions } from '../../settings/index.ts';
-
-export const DEFAULT_SECURE_FOLDER = './ottla-security';
+import { DEFAULT_SECURE_FOLDER, propertiesText, wordsOf, type StartOptions } from '../../settings/index.ts';
 
 const USER = 'admin';
 const BROKER_FILE = 'broker.properties';
@@ -30,6 +28,7 @@ const PLAIN = 'listener.name.sasl_ssl.plain.sasl.jaas.config';
 
 /** A folder with keys, certificates and settings for the broker and its clients (`--secure`). */
 export interface SecureFolder {
+  readonly path: string;
   /** Configs of the broker. */
   readonly properties: Properties;
   /** Stores new keys, which only the owner can read. Throws UnusableConfigError or FileError. */
@@ -99,6 +98,7 @@ export async function readSecureFolder(path: string, host: string | undefined): 
   const jaas = readJaas(properties.get(PLAIN) ?? '');
   const password = typeof jaas === 'string' ? undefined : jaas.options.get(`user_${USER}`);
   return {
+    path: folder,
     properties,
     write() {
       if (unwritten !== undefined) {

@@ -167,7 +167,7 @@ async function planCluster(
   const { logger, variables } = input;
   const cluster = await readClusterConfigs(options, input);
   const { given, common, path, layout, secure, firstBroker: settings } = cluster;
-  await refuseBusyPorts(layout.listeners, options.brokers);
+  if (options.check !== true) await refuseBusyPorts(layout.listeners, options.brokers);
   for (const note of settings.notes) logger.warn(note);
   if (options.image !== undefined && path !== undefined)
     for (const note of clusterFolderNotes(resolve(path), options, variables)) logger.warn(note);

@@ -1,7 +1,7 @@
 /** What a start depends on, so that a later call can say what differs. */
-import { join, resolve } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { diskFileSystem, isFileError, realPath } from '../../../base/index.ts';
-import { DIGEST, type Inputs } from '../../project/index.ts';
+import { DIGEST, type Inputs, type StartCall } from '../../project/index.ts';
 import { isSecretConfig } from '../../../config/index.ts';
 import type { Contents } from '../../../operations/target/index.ts';
 import type { Composition } from '../../compose/index.ts';
@@ -54,25 +54,41 @@ export function flagInputs({ givenFlags = new Map() }: StartOptions): Inputs {
   return Object.fromEntries(entries);
 }
 
+/** The working directory before a start has moved to the root of its project. */
+const CALLED_IN = realPath('.');
+
+export function callOf(options: StartOptions): StartCall {
+  const words = process.argv.slice(3);
+  const secrets = Object.entries(flagInputs(options)).filter(([, value]) => value.startsWith(DIGEST));
+  const hasSecret = secrets.some(([flag]) => words.some((word) => word.includes(flag.replace(/^--config /, ''))));
+  return {
+    words: hasSecret ? undefined : words,
+    variables: variablesOf(options).map(([name]) => name),
+    folder: relative(realPath('.'), CALLED_IN),
+  };
+}
+
 const FOR_DATA = /^--(compose|properties|data-dir|memory|from|config (metadata\.)?log\.dirs?)$/;
 
 export const dataFlagsOf = (options: StartOptions): Inputs =>
   Object.fromEntries(Object.entries(flagInputs(options)).filter(([flag]) => FOR_DATA.test(flag)));
+
+/** The brokers of a compose file get variables only through it. */
+const variablesOf = ({ mode }: StartOptions): [string, string | undefined][] =>
+  Object.entries(mode === 'compose' ? {} : process.env).filter(
+    ([name]) => OF_BROKERS.test(name) && !OF_CLIENTS.test(name),
+  );
 
 /** @param ofContents from `filesOfContents` */
 export function inputsOf(options: StartOptions, ofContents: readonly string[], composition?: Composition): Inputs {
   const { properties = [], contents = [], faults = [] } = options;
   const { definitions = [], mounted = [] } = composition?.sources ?? {};
   const paths = [properties, contents, faults, ofContents, mounted].flat().map((path) => realPath(resolve(path)));
-  // The brokers of a compose file get variables only through it.
-  const variables = Object.entries(composition === undefined ? process.env : {}).filter(
-    ([name]) => OF_BROKERS.test(name) && !OF_CLIENTS.test(name),
-  );
   const withMaps = (_: string, value: unknown): unknown => (value instanceof Map ? [...value] : value);
   return {
     ...flagInputs(options),
     ...Object.fromEntries([
-      ...variables.map(([name, value = '']) => [`the variable ${name}`, digestOf(value)] as const),
+      ...variablesOf(options).map(([name, value = '']) => [`the variable ${name}`, digestOf(value)] as const),
       ...paths.map((path) => [path, digestOfPath(path, 1)] as const),
       ...definitions.map((each) => [`the service ${each.name}`, digestOf(JSON.stringify(each, withMaps))] as const),
     ]),

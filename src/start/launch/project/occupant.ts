@@ -1,5 +1,6 @@
-import { isInside, realPath, shellWord } from '../../../base/index.ts';
-import { runningProjects, servicesOf, type ProjectService } from '../../project/index.ts';
+import { isFileError, isInside, realPath, shellWord } from '../../../base/index.ts';
+import { PROJECT_FILE, runningProjects, servicesOf, type ProjectService } from '../../project/index.ts';
+import type { StartOptions } from '../../settings/index.ts';
 import { ListenError } from '../../../server/index.ts';
 import { LogDirectoryError } from '../../../storage/index.ts';
 
@@ -9,9 +10,11 @@ const portsOf = (service: ProjectService): number[] => [
 ];
 
 /** Adds the project that has the port or the data folder to the error of a start. */
-export async function withOccupant(error: Error, isComposed: boolean): Promise<Error> {
+export async function withOccupant(error: Error, { mode, image, port: asked }: StartOptions): Promise<Error> {
+  const [isComposed, isOfFolder] = [mode === 'compose', mode === 'server' && image === undefined && asked !== 0];
   const port = error instanceof ListenError && error.code === 'EADDRINUSE' ? error.port : undefined;
-  const folder = error instanceof LogDirectoryError && /in use/.test(error.message) && error.path;
+  const folder =
+    error instanceof LogDirectoryError && isFileError(error.cause) && error.cause.code === 'ELOCKED' && error.path;
   if (port === undefined && !folder) return error;
   const [occupant] = await runningProjects(process.env, ({ isReady, service, dataFolders }) =>
     folder
@@ -24,5 +27,7 @@ export async function withOccupant(error: Error, isComposed: boolean): Promise<E
   const owner = occupant?.record.folder;
   if (owner !== undefined)
     error.message += `\nThe broker of the project in ${owner} has it; \`ottla stop ${shellWord(owner)}\` stops it.`;
+  if (port !== undefined && isOfFolder)
+    error.message += `\nWith \`port: auto\` under \`cluster\` in ${PROJECT_FILE}, or with --port 0, each service of a project gets a free port.`;
   return error;
 }

@@ -33,9 +33,10 @@ import type { ReadyEvent } from '../ending/ready-event.ts';
 import { readyMessage } from '../ending/ready-message.ts';
 import { isAccessible, type StartOptions } from '../../settings/index.ts';
 import { printError, type Stopping } from '../../process/index.ts';
-import type { Running, TestKit } from '../runners/running.ts';
+import type { Running } from '../runners/running.ts';
 import { nodeFoldersOf, type StartPlan } from '../plan/start-plan.ts';
-import { dataFlagsOf, filesOfContents, inputsOf } from './inputs.ts';
+import { isOfProject, portsOf } from './kept-ports.ts';
+import { callOf, dataFlagsOf, inputsOf } from './inputs.ts';
 
 const WAIT_MS = 20;
 const NOTE_AFTER_MS = 3_000;
@@ -62,8 +63,10 @@ const signalReady = (text: string, then = (): void => {}): void =>
   void process.send?.({ text } satisfies ReadySignal, then);
 
 const claim = (project: Project, options: StartOptions, stopping: Stopping): Promise<Registration | undefined> =>
-  register(project, { isDetached: options.detach === true, dataFlags: dataFlagsOf(options) }, () =>
-    stopping.request('Stopping: ottla stop was called'),
+  register(
+    project,
+    { isDetached: options.detach === true, dataFlags: dataFlagsOf(options), call: callOf(options) },
+    () => stopping.request('Stopping: ottla stop was called'),
   );
 
 export function recordReady(registration: Registration, options: StartOptions, started: Started): void {
@@ -76,10 +79,7 @@ export function recordReady(registration: Registration, options: StartOptions, s
 
 /** For a start in the foreground. It goes on without a record if the project has a broker, or the user no home. */
 export async function registerForeground(options: StartOptions, stopping: Stopping): Promise<Registration | undefined> {
-  const { control, image, startedBy, stopWithStdin } = options;
-  // The brokers of tests run side by side in one folder.
-  const isTestBroker = (control ?? startedBy ?? stopWithStdin) !== undefined || options.port === 0;
-  if (isTestBroker || image !== undefined) return undefined;
+  if (!isOfProject(options)) return undefined;
   return projectAt('.', process.env)
     .then((project) => project && claim(project, options, stopping))
     .catch(unlessFileError);
@@ -89,12 +89,9 @@ export async function registerForeground(options: StartOptions, stopping: Stoppi
 export async function registerDetached(
   options: StartOptions,
   stopping: Stopping,
-  testKit: TestKit,
+  files: readonly string[],
 ): Promise<Registration> {
   const project = detachedProject() ?? refuse('--detach', 'must come first among joined short flags');
-  const { properties = [], contents = [], compose = [], faults = [] } = options;
-  const stream = [properties, contents, compose, faults].flat().find((path) => /^\/dev\/(stdin$|fd\/)/.test(path));
-  if (stream !== undefined) refuse('--detach', `cannot read ${stream}: name a file`);
   if (options.compose === undefined) forgetClientVariables(project.read()?.service);
   let registration: Registration | undefined;
   // Ctrl-C or a closed terminal ends a start that is not complete.
@@ -109,7 +106,7 @@ export async function registerDetached(
     const other = await settled(project);
     if (other !== undefined) {
       note.cancel();
-      await answerSecondCall(other, await askedInputs(options, testKit));
+      await answerSecondCall(other, await askedInputs(options, files));
     }
     await holdProcess(sleep(systemClock, WAIT_MS));
   }
@@ -131,9 +128,8 @@ function forgetClientVariables(service: ProjectService | undefined): void {
   });
 }
 
-/** Reads the files of a start without planning it. Rejects as the planner does. */
-export async function askedInputs(options: StartOptions, testKit: TestKit): Promise<Inputs> {
-  const files = filesOfContents(await testKit.readContents(options));
+/** Rejects as the planner does. @param files from `filesOfContents` */
+export async function askedInputs(options: StartOptions, files: readonly string[]): Promise<Inputs> {
   if (options.mode !== 'compose') return inputsOf(options, files);
   const { readCompose } = await import('../../compose/index.ts');
   return inputsOf(options, files, await readCompose(options, process.env));
@@ -143,7 +139,7 @@ async function answerSecondCall({ service, pid, dataFolders }: ProjectRecord, as
   const refuseWith = (state: string, lines: readonly string[]): void => {
     if (lines.length === 0) return;
     const advice =
-      'To restart it, run `ottla stop`, and then this command again. `ottla stop --wipe` also deletes the data.';
+      '`ottla restart` applies changed files. For other flags, run `ottla stop`, and then this command again. `ottla stop --wipe` also deletes the data.';
     printError(new Error([`the broker of this project runs already, but ${state}:`, ...lines, advice].join('\n')));
     process.exit(1);
   };
@@ -185,6 +181,7 @@ function serviceOf(options: StartOptions, started: Started): ProjectService {
     clusterId: running.clusterId,
     nodeFiles: nodeFoldersOf(plan).map((folder) => join(realPath(folder), 'meta.properties')),
     metricsUrls,
+    ports: portsOf(running, ready),
     ...runAddresses(plan, running),
     ...listenersOf(running),
     proxyUrl,

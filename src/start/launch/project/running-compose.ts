@@ -10,10 +10,9 @@ import {
   type ProjectService,
 } from '../../project/index.ts';
 import { UnusableConfigError } from '../../../broker/index.ts';
-import type { StartOptions } from '../../settings/index.ts';
 import { printError } from '../../process/index.ts';
-import type { TestKit } from '../runners/running.ts';
-import { flagInputs } from './inputs.ts';
+import type { Start } from '../read-start.ts';
+import { filesOfContents, flagInputs } from './inputs.ts';
 import { askedInputs } from './project-start.ts';
 
 /** These do not concern the brokers. */
@@ -22,7 +21,7 @@ const OF_COMMAND = /^--(no-client-variables|repeat|finding-kinds-file)$/;
 const say = (...lines: string[]): void => printError(new Error(lines.join('\n')));
 
 /** Undefined if no start has these files as they are now. Rejects with UnusableConfigError for a flag that its cluster does not have. */
-export async function runningCompose(options: StartOptions, testKit: TestKit): Promise<ProjectService | undefined> {
+export async function runningCompose({ options, contents }: Start): Promise<ProjectService | undefined> {
   if (options.compose === undefined) return undefined;
   const flags = flagInputs(options);
   const [found] = await runningProjects(
@@ -35,7 +34,7 @@ export async function runningCompose(options: StartOptions, testKit: TestKit): P
   const { service, folder } = record;
   const cluster = `the cluster that \`ottla start\` runs in ${folder}`;
   const refused = Object.keys(flags).filter((name) => !OF_COMMAND.test(name) && flags[name] !== service.inputs[name]);
-  const asked = await askedInputs(options, testKit);
+  const asked = await askedInputs(options, filesOfContents(contents));
   const names = Object.keys(asked).filter((name) => !(name in flags));
   // The names that only one side has follow from flags, unless the flags agree.
   const changed = differences(

@@ -42,6 +42,8 @@ export function brokerArguments(
   const flag = (name: string, value: string | undefined): string[] => (value === undefined ? [] : [name, value]);
   return [
     'start',
+    // The supervisor has read it.
+    '--no-project-file',
     ...flag('--properties', options.properties),
     ...(folder === undefined ? ['--memory'] : ['--data-dir', folder]),
     ...flag('--secrets', secrets),

@@ -4,6 +4,7 @@ import type { Broker, Controller, Environment } from '../../../broker/index.ts';
 import type { ConsoleTarget } from '../../../front-ends/console/index.ts';
 import type { HttpEndpoint, HttpSecurity } from '../../../adapters/http/index.ts';
 import type {
+  ContentsSource,
   ContentsTarget,
   ControlEndpoint,
   FindingFlags,
@@ -75,7 +76,7 @@ export type ReportFindings = (code: number, ofTests: readonly TestBrokerReport[]
 /** The modules `testing`, `contents` and `kafka-scripts`, which are not in lower layers. Each function loads its code on the first call. */
 export interface TestKit {
   /** Those of `--contents` and `--topics`. Rejects with ContentsError. */
-  readContents(options: StartOptions): Promise<Contents[]>;
+  readContents(sources: readonly ContentsSource[]): Promise<Contents[]>;
   /** Runs all nodes in this process, with these contents, to which a reset returns. */
   startControlled(
     plan: ControlledPlan,

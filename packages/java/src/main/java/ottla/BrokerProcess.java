@@ -134,8 +134,10 @@ final class BrokerProcess {
     /** The settings for clients that --secure has written. */
     Map<String, String> securityProperties() {
         Properties properties = new Properties();
-        if (keys != null) {
-            try (Reader file = Files.newBufferedReader(keys.resolve("client.properties"))) {
+        // A contents file can ask for --secure too.
+        Path folder = ready != null && ready.has("secureFolder") ? Path.of(ready.getString("secureFolder")) : keys;
+        if (folder != null) {
+            try (Reader file = Files.newBufferedReader(folder.resolve("client.properties"))) {
                 properties.load(file);
             } catch (IOException error) {
                 throw new OttlaException("cannot read the settings for clients; the broker may have stopped", error);

@@ -1,0 +1,45 @@
+import { spawnSync } from 'node:child_process';
+import { resolve } from 'node:path';
+import { Command } from 'commander';
+import { untilStopped, type Project, type ProjectRecord } from '../../start/project/index.ts';
+import { onProject } from './action.ts';
+
+export const restartCommand = (): Command =>
+  onProject(new Command('restart'), restart).description(
+    "start the project's broker again in the background, with its files as they are now; the data stays",
+  );
+
+const ANEW = 'run `ottla stop`, and then `ottla start -d` with its flags';
+
+/** Why the call of the last start cannot be repeated. */
+function obstacleOf({ call, service, dataFolders, isDetached }: ProjectRecord, isRunning: boolean): string | undefined {
+  if (isRunning && !isDetached) return 'the broker runs in the foreground: stop and start it in its terminal';
+  if (isRunning && service !== undefined && dataFolders.length === 0)
+    return `a restart would lose the data in memory. To begin anew, ${ANEW}`;
+  if (call?.words === undefined)
+    return `Ottla has not stored the flags of the last start, as it does if one has a secret: ${ANEW}`;
+  const unset = call.variables.filter((name) => process.env[name] === undefined);
+  return unset.length === 0 ? undefined : `the last start had ${unset.join(', ')}: set these variables, or ${ANEW}`;
+}
+
+async function restart(project: Project | undefined): Promise<number> {
+  const running = await project?.running();
+  const record = running ?? project?.read();
+  if (project === undefined || record === undefined)
+    throw new Error('this project has had no broker: run `ottla start -d`');
+  const obstacle = obstacleOf(record, running !== undefined);
+  if (obstacle !== undefined) throw new Error(obstacle);
+  const { words = [], folder = '' } = record.call ?? {};
+  const start = (...more: string[]): number =>
+    spawnSync(process.execPath, [...process.execArgv, ...process.argv.slice(1, 2), 'start', '-d', ...words, ...more], {
+      cwd: resolve(record.folder, folder),
+      stdio: 'inherit',
+    }).status ?? 1;
+  const status = running === undefined ? 0 : start('--check', '--log-level=error');
+  if (status !== 0) {
+    process.stderr.write('ottla: nothing was changed, and the broker still runs\n');
+    return status;
+  }
+  await untilStopped(project, running);
+  return start();
+}

@@ -1,0 +1,90 @@
+/** Reads the files that a start names, and the file of its project. */
+import { dirname, relative, resolve } from 'node:path';
+import { realPath } from '../../base/index.ts';
+import type { Contents } from '../../operations/target/index.ts';
+import { refuse } from '../image/index.ts';
+import { projectFileOf } from '../project/index.ts';
+import { resolveStart, type Caller, type StartFlags, type StartOptions } from '../settings/index.ts';
+import type { TestKit } from './runners/running.ts';
+
+export interface Start {
+  readonly options: StartOptions;
+  /** Whoever loads them empties the list. */
+  readonly contents: Contents[];
+  readonly warnings: readonly string[];
+}
+
+/** Whether there is anything to load. */
+export const hasContents = (contents: Contents): boolean =>
+  Object.keys(contents).some((name) => !/^(cluster$|\$schema$|x-)/.test(name));
+
+/**
+ * `ottla start` moves to the root of its project. Rejects with UnusableConfigError or ContentsError.
+ * @param readsProjectFile false with `--no-project-file`
+ */
+export async function readStart(
+  given: StartFlags,
+  caller: Exclude<Caller, 'kit'>,
+  testKit: Pick<TestKit, 'readContents'>,
+  readsProjectFile: boolean,
+): Promise<Start> {
+  if (given.detach === true) refuseStreams(given);
+  const found = (given.startedBy ?? given.image) === undefined ? projectFileOf('.') : undefined;
+  const projectPath = readsProjectFile ? found : undefined;
+  const movesToRoot = found !== undefined && caller === 'start' && dirname(found) !== realPath('.');
+  const flags = movesToRoot ? withAbsolutePaths(given) : given;
+  if (movesToRoot) process.chdir(dirname(found));
+  const { contents: named = [], topics, ...others } = flags;
+  const isNamed = projectPath === undefined || named.some((path) => realPath(resolve(path)) === realPath(projectPath));
+  const paths = isNamed ? named : [relative('.', projectPath), ...named];
+  const sources = topics === undefined ? paths : [...paths, { topics }];
+  const all = sources.length === 0 ? [] : await testKit.readContents(sources);
+  const contents = all.filter(hasContents);
+  const warnings: string[] = [];
+  const read = {
+    ...others,
+    projectPath,
+    ...(topics && { topics }),
+    ...(paths.length > 0 && contents.length > 0 && { contents: paths }),
+  };
+  return { options: resolveStart(read, caller, all, (text) => warnings.push(text)), contents, warnings };
+}
+
+function refuseStreams(flags: StartFlags): void {
+  const { properties = [], contents = [], compose = [], faults = [] } = flags;
+  const stream = [properties, contents, compose, faults].flat().find((path) => /^\/dev\/(stdin$|fd\/)/.test(path));
+  if (stream !== undefined) refuse('--detach', `cannot read ${stream}: name a file`);
+}
+
+const WITH_PATHS = [
+  'dataDir',
+  'from',
+  'compose',
+  'secure',
+  'remoteStorage',
+  'properties',
+  'contents',
+  'faults',
+] as const;
+const CONFIG_WITH_PATH = /^(metadata\.)?log\.dirs?$|\.location$/;
+
+function withAbsolutePaths(flags: StartFlags): StartFlags {
+  const absolute = (value: unknown): unknown =>
+    Array.isArray(value)
+      ? value.map(absolute)
+      : typeof value === 'string' && !/^memory$|:\/\//.test(value)
+        ? resolve(value)
+        : value;
+  const changed = new Map<string, unknown>(
+    WITH_PATHS.filter((name) => name in flags).map((name) => [name, absolute(flags[name])]),
+  );
+  const configs = [...(flags.config ?? [])].map(
+    ([name, value]) =>
+      [name, CONFIG_WITH_PATH.test(name) ? value.replace(/[^,]+/g, (path) => resolve(path.trim())) : value] as const,
+  );
+  if (configs.length > 0) changed.set('config', new Map(configs));
+  const asFlags = changed
+    .entries()
+    .map(([name, value]) => [`--${name.replace(/[A-Z]/g, '-$&').toLowerCase()}`, value] as const);
+  return { ...flags, ...Object.fromEntries(changed), givenFlags: new Map([...(flags.givenFlags ?? []), ...asFlags]) };
+}

@@ -1,0 +1,83 @@
+/** Puts the property `cluster` of contents files under the flags. */
+import { mergeProperties } from '../../config/index.ts';
+import { propertiesOf } from '../../input/index.ts';
+import type { ClusterSettings, Contents } from '../../operations/target/index.ts';
+import { CLUSTER_FLAGS, longFlag, type ClusterFlagName } from './cluster-flags.ts';
+import type { StartFlags } from './start-options.ts';
+
+/** That of a later file takes precedence. */
+export function clusterOf(contents: readonly Contents[]): ClusterSettings {
+  const all = contents.flatMap(({ cluster }) => cluster ?? []);
+  const configs = all.map(({ config }) => config).filter((each) => each !== undefined);
+  return Object.assign(
+    {},
+    ...all,
+    configs.length > 0 && { config: Object.assign({}, ...configs) as object },
+  ) as ClusterSettings;
+}
+
+/** The flags that replace a setting of the file, besides that of the same name. */
+const REPLACED_BY: Readonly<Partial<Record<ClusterFlagName, (flags: StartFlags) => unknown>>> = {
+  dataDir: namesData,
+  memory: namesData,
+  from: ({ dataDir, compose }) => dataDir ?? compose,
+  port: ({ compose, config }) => compose ?? config?.get('listeners'),
+  brokers: ({ compose }) => compose,
+  secure: ({ compose }) => compose,
+  acls: ({ compose }) => compose,
+  compose: ({ port, brokers, controllers, from, secure }) => port ?? brokers ?? controllers ?? from ?? secure,
+  metrics: ({ metricsPort }) => metricsPort,
+  metricsPort: ({ metrics }) => (metrics ? undefined : true),
+  schemaRegistry: ({ schemaRegistryPort }) => schemaRegistryPort,
+  schemaRegistryPort: ({ schemaRegistry }) => (schemaRegistry ? undefined : true),
+  console: ({ consolePort, consoleHost }) => consolePort ?? consoleHost,
+  consolePort: (flags) => (flags.console === false ? true : undefined),
+};
+
+function namesData({ dataDir, memory, from, config }: StartFlags): unknown {
+  return dataDir ?? memory ?? from ?? config?.get('log.dirs') ?? config?.get('log.dir');
+}
+
+/** Their flags can only turn them off. */
+const ON_BY_DEFAULT: readonly string[] = ['metrics', 'schemaRegistry', 'console'];
+
+/** The value that the flag would have. Undefined for the default. */
+function flagValue(name: ClusterFlagName, value: unknown, isForTests: boolean): unknown {
+  const { kind, isPlace } = CLUSTER_FLAGS[name];
+  if (kind === 'boolean' && value === ON_BY_DEFAULT.includes(name)) return undefined;
+  if (isPlace && isForTests) return { proxyPort: 0, remoteStorage: 'memory' }[name as string];
+  if (kind === 'configs') return propertiesOf(value as ClusterSettings['config']);
+  if (kind === 'paths') return [value].flat();
+  if (kind === 'release') return releaseText(value);
+  return value === 'auto' ? 0 : value;
+}
+
+/** YAML reads `4.0` as the number 4. */
+export const releaseText = (value: unknown): string =>
+  typeof value === 'number' && Number.isInteger(value) ? value.toFixed(1) : String(value);
+
+interface Joined {
+  readonly flags: StartFlags;
+  readonly taken: ClusterFlagName[];
+  /** The settings that do not fit the other flags. */
+  readonly displaced: ClusterFlagName[];
+}
+
+export function withCluster(flags: StartFlags, cluster: ClusterSettings, isForTests: boolean): Joined {
+  const values = new Map<ClusterFlagName, unknown>();
+  const displaced: ClusterFlagName[] = [];
+  for (const [name, stated] of Object.entries(cluster) as [ClusterFlagName, unknown][]) {
+    const value = stated === undefined ? undefined : flagValue(name, stated, isForTests);
+    const isGiven = ON_BY_DEFAULT.includes(name) ? flags[name] === false : flags[name] !== undefined;
+    if (value === undefined || (isGiven && name !== 'config')) continue;
+    if (REPLACED_BY[name]?.(flags) !== undefined) displaced.push(name);
+    else
+      values.set(
+        name,
+        name === 'config' ? mergeProperties(value as Map<string, string>, flags.config ?? new Map()) : value,
+      );
+  }
+  const asFlags = values.entries().map(([name, value]) => [longFlag(name), value] as const);
+  const givenFlags = new Map([...(flags.givenFlags ?? []), ...asFlags]);
+  return { flags: { ...flags, ...Object.fromEntries(values), givenFlags }, taken: [...values.keys()], displaced };
+}
