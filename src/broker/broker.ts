@@ -68,7 +68,7 @@ export interface Broker {
   readonly access: BrokerAccess;
   readonly forConsole: ConsoleAccess;
   /** The partitions on this broker. */
-  readonly replicas: Pick<Replicas, 'replica' | 'leader' | 'checkpointLogStartsLater'>;
+  readonly replicas: Pick<Replicas, 'opening' | 'replica' | 'leader' | 'checkpointLogStartsLater'>;
   /** Undefined without remote storage. */
   readonly tiered: Pick<TieredStorage, 'figures' | 'runOnce'> | undefined;
   /** Gives these group members more time to send heartbeats and to rejoin. */
@@ -115,6 +115,8 @@ export interface BrokerControls {
   readonly usedProducerIds?: Set<number> | undefined;
 }
 
+export type BrokerObserver = Pick<BrokerControls, 'interceptor' | 'onGroupEvent'>;
+
 export interface BrokerExtras {
   /** Listeners of this node's controller for other nodes. By default, there are none. */
   readonly controllerListeners?: readonly ListenerPlan[] | undefined;
@@ -126,6 +128,8 @@ export interface BrokerExtras {
       >
     | undefined;
   readonly controls?: BrokerControls | undefined;
+  /** For a broker without `controls`: sees the requests of clients and the changes of groups. */
+  readonly observer?: BrokerObserver | undefined;
   /** Cluster id of new log directories; random by default. */
   readonly newClusterId?: string | undefined;
   /** Address of the schema registry. By default there is none. */

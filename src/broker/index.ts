@@ -24,3 +24,4 @@ export { partRules } from './validation.ts';
 export { httpRequiresSignIn, listenerForHttp, requiresSignIn, takesUnsignedTokens } from './sign-in-rules.ts';
 export { watchFolder } from './watch-folder.ts';
 export { checkGuards, flagsForCopy, guardCopy, storeFormerGuards } from './guarded-folder.ts';
+export type { BrokerObserver } from './broker.ts';

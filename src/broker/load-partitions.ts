@@ -21,13 +21,13 @@ export async function loadPartitions(
   context: BrokerContext,
   joined: JoinedBroker,
   environment: Environment,
-  { remoteStorage, objectStore, controls, controllerListeners = [] }: BrokerExtras,
+  { remoteStorage, objectStore, controls, observer, controllerListeners = [] }: BrokerExtras,
 ): Promise<LoadedBroker> {
   const { cluster, storage, connect, pool } = joined;
   const { directories } = storage;
   const hasRemoteStorage = remoteStorage !== undefined;
   if (!hasRemoteStorage) checkTieredTopics(context, cluster.image());
-  const rebalances = new Rebalances(context.clock, controls?.onGroupEvent);
+  const rebalances = new Rebalances(context.clock, (controls ?? observer)?.onGroupEvent);
   const watched = { ...controls, onGroupEvent: rebalances.add };
   const { fs, bootId } = environment;
   const canHavePeers = joined.controller === undefined || controllerListeners.length > 0;

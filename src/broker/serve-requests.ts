@@ -24,7 +24,7 @@ export async function serveRequests(
   context: BrokerContext,
   loaded: LoadedBroker,
   metrics: RequestMetrics | undefined,
-  { controls, controllerListeners = [] }: BrokerExtras,
+  { controls, observer, controllerListeners = [] }: BrokerExtras,
 ): Promise<ServingBroker> {
   const { nodeId, staticConfig, current, clock, networkClock, random, levels, cleanups } = context;
   const { cluster, controller, forward, storage, listening, dynamicListeners, openPorts, pool, connect } = loaded;
@@ -56,7 +56,7 @@ export async function serveRequests(
       securityProblem: (changes) => dynamicListeners.problemOf(changes),
       config: () => current.value,
     },
-    { staticConfig, clock, random, metrics, interceptor: controls?.interceptor },
+    { staticConfig, clock, random, metrics, interceptor: (controls ?? observer)?.interceptor },
   );
   const { pipeline } = requests;
   const betweenBrokers = { listener: readListeners(staticConfig).listeners.interBrokerName, clock: networkClock };

@@ -321,6 +321,22 @@ const controlTasks = (urls: Urls): Task[] => [
     },
   ],
   [
+    'searches all topics for the record that went to the wrong one',
+    async ({ visitor, client }) => {
+      await filled(client, 'parcels', ['parcel-16']);
+      await filled(client, 'parcles', ['parcel-17']);
+      await visitor.open('search');
+      await visitor.page.getByRole('searchbox').fill('parcel-17');
+      await visitor.page.keyboard.press('Enter');
+      await visitor.sees(/1 record in \d+ topics/);
+      await visitor.seesRow('Records', 'parcles', 'parcel-17');
+      await visitor.checkPage();
+      await visitor.shoot('search-all');
+      await visitor.page.getByRole('link', { name: 'parcles' }).click();
+      await visitor.seesRow('Records', 'parcel-17');
+    },
+  ],
+  [
     'advances the clock once after a double click or a lost response, and refuses 999,999,999 days',
     async ({ visitor }) => {
       const main = visitor.page.locator('main');

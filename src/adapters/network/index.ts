@@ -7,5 +7,5 @@ export { NodeUnavailableError, unlessUnavailable, type UnavailableReason } from 
 export { Peers } from './peers.ts';
 export { PortForwarder } from './port-forwarder.ts';
 export { portState } from './port-state.ts';
-export { listenForLines, type LineConnection } from './line-listener.ts';
+export { afterToken, listenForLines, sendLine, type LineConnection } from './line-listener.ts';
 export { proxyHeaderProblem } from './proxy-header.ts';

@@ -1,4 +1,4 @@
-import { createServer, type Socket } from 'node:net';
+import { connect, createServer, type Socket } from 'node:net';
 import { listen } from '../../base/index.ts';
 
 export interface LineLimits {
@@ -45,3 +45,17 @@ const connectionOf = (socket: Socket): LineConnection => ({
   write: (text) => void (socket.writable && socket.write(text)),
   end: () => socket.destroySoon(),
 });
+
+/** The rest of a line that begins with the token. */
+export function afterToken(line: string, token: string): string | undefined {
+  const [given, own] = [Buffer.from(line.slice(0, token.length)), Buffer.from(token)];
+  const isSame = given.length === own.length && process.getBuiltinModule('node:crypto').timingSafeEqual(given, own);
+  return isSame ? line.slice(token.length) : undefined;
+}
+
+/** Sends a line to `listenForLines`, and resolves to all text of the response. Rejects with the system's error. */
+export function sendLine(port: number, line: string, timeoutMs: number): Promise<string> {
+  const socket = connect({ host: '127.0.0.1', port, timeout: timeoutMs });
+  socket.on('timeout', () => socket.destroy(new Error(`no response within ${timeoutMs / 1_000} s`))).write(`${line}\n`);
+  return process.getBuiltinModule('node:stream/consumers').text(socket);
+}

@@ -1,13 +1,22 @@
 import { Command, Option } from 'commander';
 import { formatAddress } from '../../adapters/http/index.ts';
-import { ownCluster } from '../../start/project/index.ts';
+import { sendLine } from '../../adapters/network/index.ts';
+import { describeFindings, withoutAllowed, type Finding, type FindingKind } from '../../observing/index.ts';
+import { ownCluster, type DiagnosisEndpoint } from '../../start/project/index.ts';
 import { printError } from '../../start/process/index.ts';
 import { controlAddress, controlEndpoint, controlTokenOption } from '../start/control-options.ts';
 import { allowOption, checkKinds } from '../start/finding-options.ts';
 
 const EXIT_FAILED = 1;
+/** The checks read the records that were written since the last call. */
+const ANSWER_MS = 600_000;
 
-/** `ottla explain`: sends a request to the control API of a broker that was started with `--control`. */
+interface Question {
+  readonly group?: string;
+  readonly allow?: readonly string[] | undefined;
+}
+
+/** `ottla explain`: asks the project's detached broker, or a control API. */
 export function explainCommand(): Command {
   const group = new Command('group')
     .description('show why a consumer group rebalanced, how long it took, and which member was last')
@@ -21,7 +30,7 @@ export function explainCommand(): Command {
       await printText(command, 'findings', { allow });
     });
   const explain = new Command('explain').description(
-    'explain what happened in a broker that was started with --control',
+    "explain what happened in the project's broker, or in one with --control",
   );
   for (const command of [group, findings])
     explain.addCommand(
@@ -40,23 +49,42 @@ export function explainCommand(): Command {
 }
 
 /** Rejects with a message for the user. */
-async function controlApi(command: Command): Promise<{ readonly url: string; readonly token: string | undefined }> {
+async function controlApi(
+  command: Command,
+): Promise<{ readonly url: string; readonly token: string | undefined } | DiagnosisEndpoint> {
   const named = controlEndpoint(command);
   if (named !== undefined) return { url: `http://${formatAddress(named)}`, token: named.token };
   const own = await ownCluster(process.cwd(), process.env, '--control');
   const { controlUrl: url, controlToken: token } = own?.service ?? {};
   if (url !== undefined) return { url, token };
+  if (own?.service.diagnosis !== undefined) return own.service.diagnosis;
   throw new Error(
     own === undefined
       ? 'no broker was started in this folder: name one with --control HOST:PORT'
-      : `the broker of the project in ${own.folder} has no control API: start it with --control 127.0.0.1:0`,
+      : `the broker of the project in ${own.folder} collects nothing in the foreground: start it with -d, or with --control 127.0.0.1:0`,
   );
 }
 
-async function printText(command: Command, operation: string, parameters: object): Promise<void> {
+async function askDetached({ port, token }: DiagnosisEndpoint, { group, allow = [] }: Question): Promise<string> {
+  const response = await sendLine(port, token + JSON.stringify({ group }), ANSWER_MS);
+  if (response === '') throw new Error("the project's broker has closed the connection");
+  const {
+    findings,
+    lines = [],
+    error,
+  } = JSON.parse(response) as { findings?: Finding[]; lines?: string[]; error?: string };
+  if (error !== undefined) throw new Error(error);
+  if (findings === undefined)
+    return lines.join('\n') || `nothing has happened to group ${group} since the broker has started`;
+  return describeFindings(withoutAllowed(findings, allow as readonly FindingKind[]));
+}
+
+async function printText(command: Command, operation: string, parameters: Question): Promise<void> {
   let url: string | undefined;
   try {
-    const { token, ...api } = await controlApi(command);
+    const api = await controlApi(command);
+    if ('port' in api) return void process.stdout.write(`${await askDetached(api, parameters)}\n`);
+    const { token } = api;
     url = api.url;
     const body = JSON.stringify(parameters);
     const response = await fetch(`${url}/${operation}`, {

@@ -1,7 +1,9 @@
 import { InvalidArgumentError, Command, Option } from 'commander';
-import { KEY_HASHES, MAX_LAST, parseColumns, parseFilter } from '../../schemas/readable-records/index.ts';
+import { canBeHidden, describeTopics } from '../../client/index.ts';
+import { KEY_HASHES, knownStateOf, MAX_LAST, parseColumns, parseFilter } from '../../schemas/readable-records/index.ts';
 import type { Define } from '../session/action.ts';
 import { duration, listOf, repeated, UsageError, wholeNumber } from '../session/arguments.ts';
+import type { Session } from '../session/session.ts';
 import { Consuming } from './consuming.ts';
 import { asFlag, withFilter } from './filtering.ts';
 import type { ConsumeOptions } from './reading.ts';
@@ -13,7 +15,15 @@ const anyNumber = wholeNumber(0, Number.MAX_SAFE_INTEGER);
 export function consumeCommand(define: Define): Command {
   const command: Command = new Command('consume')
     .description('print records: by default all that the topics have now')
-    .argument('<topic...>')
+    .argument('[topic...]')
+    .addOption(
+      new Option('--all-topics', 'read each topic that is not internal, and print as --long does').conflicts([
+        'group',
+        'partition',
+        'offset',
+        'keyPartition',
+      ]),
+    )
     .option('-f, --follow', 'keep printing new records')
     .addOption(
       new Option('-n, --last <count>', 'start with the newest records of all partitions, sorted by time')
@@ -82,7 +92,12 @@ export function consumeCommand(define: Define): Command {
   command
     .option('--value-message <name>', 'the Protobuf message of that file (default: the first)')
     .option('--key-message <name>', 'likewise for keys');
-  return define(command, async (session, topics: string[], options: ConsumeOptions) => {
+  return define(command, async (session, named: string[], given: ConsumeOptions) => {
+    if (named.length > 0 === (given.allTopics === true))
+      throw new UsageError(named.length > 0 ? '--all-topics takes no topic' : 'name a topic, or add --all-topics');
+    const topics = given.allTopics === true ? await allTopics(session) : named;
+    if (topics.length === 0) return;
+    const options = { ...given, ...(given.allTopics && { long: true }) };
     for (const part of ['key', 'value'] as const)
       if (options[`${part}Message`] !== undefined && options[`${part}SchemaFile`] === undefined)
         throw new UsageError(`--${part}-message needs --${part}-schema-file`);
@@ -94,6 +109,16 @@ export function consumeCommand(define: Define): Command {
       await readSchemaFiles(session, options),
     ).run(topics);
   });
+}
+
+async function allTopics(session: Session): Promise<string[]> {
+  const client = await session.client();
+  const names = (await describeTopics(client))
+    .filter(({ name, isInternal }) => !isInternal && knownStateOf(name) === undefined)
+    .map(({ name }) => name);
+  if (await canBeHidden(client, 'Topic')) session.output.note('Topics that no ACL lets you describe are left out.');
+  else if (names.length === 0) session.output.note('The cluster has no topics.');
+  return names.sort();
 }
 
 /** Names the equivalent of each form of kcat's -o. */

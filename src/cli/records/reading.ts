@@ -7,6 +7,7 @@ import { pointInTime, UsageError } from '../session/arguments.ts';
 import type { SchemaFileOptions } from './schema-files.ts';
 
 export interface ConsumeOptions extends Filters, SchemaFileOptions {
+  readonly allTopics?: boolean;
   readonly follow?: boolean;
   readonly last?: number;
   readonly from?: string;

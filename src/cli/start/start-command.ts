@@ -1,4 +1,5 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { diagnose } from '../../observing/index.ts';
 import { shellWord } from '../../base/index.ts';
 import {
   CLUSTER_FLAGS,
@@ -30,6 +31,7 @@ import { unknownVariables } from './unknown-variables.ts';
 export const testKit: TestKit = {
   startControlled: async (...args) => (await import('../../test-kit/index.ts')).startControlled(...args),
   readContents,
+  diagnose,
   loadContents,
   runScript: async ({ access }, ...call) =>
     (await import('../../front-ends/kafka-scripts/index.ts')).runScriptOn(access, ...call),

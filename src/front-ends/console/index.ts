@@ -2,4 +2,5 @@
 export type { RequestRow } from './api.ts';
 export { openConsole, type OpenConsole } from './open-console.ts';
 export { needsTls, ownTarget } from './own-cluster.ts';
+export type { FindingRow } from './api.ts';
 export type { ConsoleControl, ConsoleTarget } from './target.ts';

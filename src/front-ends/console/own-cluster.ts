@@ -14,7 +14,7 @@ const TRUST = [
   'ssl.endpoint.identification.algorithm',
 ] as const;
 
-export interface OwnCluster extends Pick<ConsoleTarget, 'activity' | 'children' | 'control'> {
+export interface OwnCluster extends Pick<ConsoleTarget, 'activity' | 'children' | 'control' | 'findings'> {
   /** Those of the first broker. */
   readonly settings: NodeSettings;
   readonly brokers: readonly Pick<Broker, 'addresses'>[];

@@ -9,7 +9,7 @@ export interface ConsoleControl {
   state(): ControlState;
   /** The broker's time. */
   now(): number;
-  findings(): Promise<readonly FindingRow[]>;
+  readonly findings: () => Promise<readonly FindingRow[]>;
   /** The number of resets. Each takes offsets back, and keeps the ids of topics. */
   resets(): number;
   /** Undefined if it is no longer recorded. */
@@ -23,6 +23,8 @@ export interface ConsoleControl {
 export interface ConsoleTarget extends ServedCluster {
   readonly activity?: () => Promise<readonly BrokerActivity[]>;
   readonly control?: ConsoleControl | undefined;
+  /** For a broker without `control`. */
+  readonly findings?: ConsoleControl['findings'] | undefined;
   readonly isReadOnly?: boolean | undefined;
   /** That of a worker of Kafka Connect. It comes from the operator: no call takes a URL. */
   readonly connectUrl?: string | undefined;

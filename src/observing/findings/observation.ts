@@ -37,6 +37,9 @@ const RECHECK_MS = 5;
 /** The kinds of findings that need each part of the account. */
 const DEPENDENT_KINDS = { members: KINDS_OF_MEMBERS, fetches: ['read-aborted'], offsets: ['skipped-records'] } as const;
 
+/** `one broker` of a cluster has only the checks that need nothing from the others. */
+type Scope = 'all' | 'one broker';
+
 export class Observation {
   readonly account: Account;
   /** Called after the first proven finding of each kind. */
@@ -56,7 +59,12 @@ export class Observation {
   #order = 0;
 
   /** @param oldEnds the log end offsets before the test, by `placeKey` */
-  constructor(brokers: ObservedBrokers, oldEnds: ReadonlyMap<string, number>, extra: CheckFactory | undefined) {
+  constructor(
+    brokers: ObservedBrokers,
+    oldEnds: ReadonlyMap<string, number>,
+    extra: CheckFactory | undefined,
+    scope: Scope = 'all',
+  ) {
     const stored = new StoredRecords(brokers);
     const account = (this.account = new Account(stored, this.#listener()));
     const context = { report: this.#report, stored, account };
@@ -76,19 +84,23 @@ export class Observation {
         () => new Set([...account.fetches.topics().map(({ id }) => id), ...brokers.readTopicIds()]),
       ),
     ];
-    this.#checks = [
-      this.#writes,
-      new Retries(context),
-      this.#lostWrites,
-      new AbortedInput(context),
-      new Producers(context),
-      transactions,
-      reads,
-      this.#departures,
-      ...this.#ofUnreadRecords,
-      this.#unknownTopics,
-      ...(extra === undefined ? [] : [extra(context)]),
-    ];
+    const producers = new Producers(context);
+    this.#checks =
+      scope === 'one broker'
+        ? [producers, this.#departures]
+        : [
+            this.#writes,
+            new Retries(context),
+            this.#lostWrites,
+            new AbortedInput(context),
+            producers,
+            transactions,
+            reads,
+            this.#departures,
+            ...this.#ofUnreadRecords,
+            this.#unknownTopics,
+            ...(extra === undefined ? [] : [extra(context)]),
+          ];
     for (const check of this.#checks)
       for (const { request } of check.apis ?? [])
         this.#checksByApi.set(request.apiKey, [...(this.#checksByApi.get(request.apiKey) ?? []), check]);

@@ -5,6 +5,8 @@ import { nameDoubt, type NameDoubt } from './wrong-topic.ts';
 import type { Exchange } from './exchange.ts';
 
 const MAX_EVENTS = 200;
+/** Tools that make a group for each run would fill the memory of a broker that runs for weeks. */
+const MAX_GROUPS = 10_000;
 
 interface Step {
   readonly at: string;
@@ -103,6 +105,7 @@ export class GroupHistory {
   #of(groupId: string): History {
     let history = this.#groups.get(groupId);
     if (history === undefined) this.#groups.set(groupId, (history = { steps: [], requests: [] }));
+    if (this.#groups.size > MAX_GROUPS) this.#groups.delete(this.#groups.keys().next().value ?? '');
     return history;
   }
 }

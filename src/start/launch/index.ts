@@ -14,3 +14,4 @@ export { repeatRuns } from './repeat.ts';
 export { runWithBrokers } from './run.ts';
 export { fenceEarlierBrokers } from './runners/cluster-controller.ts';
 export type { ControlledPlan, ReportFindings, RunningBrokers, TestKit } from './runners/running.ts';
+export type { BrokerDiagnosis } from './runners/diagnosis.ts';

@@ -7,6 +7,7 @@ import { finishStart } from './ending/finish-start.ts';
 import type { ReadyEvent } from './ending/ready-event.ts';
 import { readyOutput } from './ending/ready-message.ts';
 import { withKeptPorts } from './project/kept-ports.ts';
+import { serveDiagnosis } from './project/serve-diagnosis.ts';
 import type { Start } from './read-start.ts';
 import { prepareStart, readStartPlan, type StartPlan } from './plan/start-plan.ts';
 import { exitWith, isUserError, openLog, Stopping } from '../process/index.ts';
@@ -37,8 +38,10 @@ export async function launch(
   onReady?: (plan: StartPlan, running: RunningBrokers, stopping: Stopping, ready: ReadyEvent) => void,
 ): Promise<void> {
   const supervisor = findSupervisor();
+  // Also for the brokers of a detached cluster.
+  const isDetached = DETACHED_VARIABLE in process.env;
   const { logger, forBroker } = openLog(
-    { ...options, marksDetails: DETACHED_VARIABLE in process.env },
+    { ...options, marksDetails: isDetached },
     supervisor && { broker: supervisor.nodeId },
   );
   const stopping = new Stopping(logger, onReady !== undefined);
@@ -76,7 +79,15 @@ export async function launch(
       openFileLimit,
       ...forBroker,
     };
-    const host = { environment, logger, stopping, testKit, startedMs: 0 };
+    const host = {
+      environment,
+      logger,
+      stopping,
+      testKit,
+      startedMs: 0,
+      collectsFindings: isDetached,
+      isSupervised: supervisor !== undefined,
+    };
     const running = await run(plan, host);
     let ready: ReadyEvent | undefined;
     await finishStart(plan, running, host, supervisor, (event) => {
@@ -86,7 +97,8 @@ export async function launch(
     });
     if (ready === undefined || stopping.isRequested) return;
     if ('brokers' in running) registration ??= await registerForeground(options, stopping);
-    if (registration !== undefined) recordReady(registration, options, { plan, running, ready, files });
+    const diagnosis = 'brokers' in running && running.diagnosis ? await serveDiagnosis(running.diagnosis) : undefined;
+    if (registration !== undefined) recordReady(registration, options, { plan, running, ready, diagnosis, files });
   } catch (error) {
     if (!isUserError(error)) throw error;
     exitWith(await withOccupant(error, options));

@@ -2,7 +2,7 @@
 export { allProjects, nearestProject, PROJECT_FILE, projectAt, projectFileOf, runningProjects } from './finding.ts';
 export { healthOf, problemsIn, servicesOf, settled } from './health.ts';
 export { DETACHED_VARIABLE, Project, WATCH_MS } from './project.ts';
-export type { KeptPorts, ProjectRecord, ProjectService, StartCall } from './record.ts';
+export type { DiagnosisEndpoint, KeptPorts, ProjectRecord, ProjectService, StartCall } from './record.ts';
 export {
   checkDefaultCluster,
   DEFAULT_BROKER,

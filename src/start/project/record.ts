@@ -16,6 +16,12 @@ export interface KeptPorts {
   readonly proxyPort: number | undefined;
 }
 
+/** On 127.0.0.1. */
+export interface DiagnosisEndpoint {
+  readonly port: number;
+  readonly token: string;
+}
+
 /** How the user has called `ottla start`. */
 export interface StartCall {
   /** Undefined if one of them has a secret. */
@@ -39,6 +45,7 @@ export interface ProjectService {
   readonly controlToken?: string | undefined;
   readonly metricsUrls?: readonly string[];
   readonly ports?: KeptPorts;
+  readonly diagnosis?: DiagnosisEndpoint | undefined;
   readonly secureFolder?: string | undefined;
   /** One listener of each broker. */
   readonly brokers: readonly (Address & { readonly hasTls: boolean })[];

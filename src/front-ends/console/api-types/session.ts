@@ -11,6 +11,8 @@ export interface Status {
   readonly bootstrapServers: string;
   readonly isSecured: boolean;
   readonly hasControl: boolean;
+  /** Without control, on the page of clients. */
+  readonly hasFindings: boolean;
   readonly hasConnect: boolean;
   readonly isReadOnly: boolean;
 }

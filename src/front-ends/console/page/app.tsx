@@ -18,6 +18,7 @@ import { GroupPage } from './views/group.tsx';
 import { GroupsPage } from './views/groups.tsx';
 import { BrokerPage, OverviewPage } from './views/overview.tsx';
 import { SubjectPage, SubjectsPage } from './views/schemas.tsx';
+import { SearchPage } from './views/search.tsx';
 import { TopicPage } from './views/topic.tsx';
 import { TopicsPage } from './views/topics.tsx';
 import { TransactionsPage } from './views/transactions.tsx';
@@ -179,6 +180,8 @@ function View({ route: { path }, status }: { readonly route: Route; readonly sta
       return name ? <ConnectorPage name={name} tab={tab ?? 'tasks'} /> : <ConnectorsPage />;
     case 'access':
       return <AccessPage tab={name ?? 'users'} />;
+    case 'search':
+      return <SearchPage />;
     case 'clients':
       return <ClientsPage />;
     case 'control':

@@ -9,6 +9,7 @@ import { go, link } from './route.ts';
 const SECTIONS: readonly (readonly [IconName, string])[] = [
   ['overview', 'Overview'],
   ['topics', 'Topics'],
+  ['search', 'Search'],
   ['groups', 'Groups'],
   ['transactions', 'Transactions'],
   ['schemas', 'Schemas'],

@@ -104,18 +104,21 @@ export class ConsoleApp {
         await checking(() => check(IMPORT, Object.fromEntries(searchParams), 'the request')),
         await bodyOf(request, MAX_FILE_BYTES),
       );
-    if (Object.hasOwn(controlCalls, name)) checkControl(this.#target.control, request, client, this.#hasProxy);
+    const needsControl =
+      Object.hasOwn(controlCalls, name) && (name !== 'findings' || this.#target.findings === undefined);
+    if (needsControl) checkControl(this.#target.control, request, client, this.#hasProxy);
     return handle(name as keyof Calls, session, request);
   }
 
   #status(needsSignIn: boolean, user: string | undefined): Status {
-    const { properties, control, connectUrl, isReadOnly = false } = this.#target;
+    const { properties, control, findings, connectUrl, isReadOnly = false } = this.#target;
     return {
       needsSignIn,
       user: user ?? null,
       bootstrapServers: properties.get('bootstrap.servers') ?? '',
       isSecured: (properties.get('security.protocol') ?? 'PLAINTEXT').toUpperCase() !== 'PLAINTEXT',
       hasControl: control !== undefined,
+      hasFindings: findings !== undefined,
       hasConnect: connectUrl !== undefined,
       isReadOnly,
     };

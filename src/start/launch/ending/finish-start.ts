@@ -48,7 +48,7 @@ export async function finishStart(
     if (stopping.isRequested) return undefined;
     await compareContents(plan, sources, running, host);
     sources.length = 0;
-    if (single !== undefined && supervisor !== undefined) supervisor.ready(single);
+    if (single !== undefined && supervisor !== undefined) supervisor.ready(single, running.diagnosis);
     else {
       if (single !== undefined) warnOfLowerMinIsr(single.image(), settings.config, logger);
       const proxy = await serveProxy(plan, running, host);

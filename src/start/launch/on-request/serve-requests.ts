@@ -11,7 +11,7 @@
  */
 import { inspect } from 'node:util';
 import { systemClock, systemRandom, within, type Timer } from '../../../base/index.ts';
-import { listenForLines, type LineConnection } from '../../../adapters/network/index.ts';
+import { afterToken, listenForLines, type LineConnection } from '../../../adapters/network/index.ts';
 import { openLog, Stopping } from '../../process/index.ts';
 import { runRequested, type Requested } from './run-requested.ts';
 import { Surroundings, type SurroundingsOfTest } from './surroundings.ts';
@@ -53,14 +53,10 @@ export async function serveRequests(services: Services): Promise<void> {
 
 /** A request is the token, followed by a JSON object. Undefined for anything else. */
 function parseRequest(line: string, token: string): StartRequest | undefined {
-  const given = Buffer.from(line.slice(0, token.length));
-  if (
-    given.length !== token.length ||
-    !process.getBuiltinModule('node:crypto').timingSafeEqual(given, Buffer.from(token))
-  )
-    return undefined;
+  const json = afterToken(line, token);
+  if (json === undefined) return undefined;
   try {
-    const { flags, variables, folder } = JSON.parse(line.slice(token.length)) as Record<string, unknown>;
+    const { flags, variables, folder } = JSON.parse(json) as Record<string, unknown>;
     if (!isTextList(flags) || !isTextList(variables)) return undefined;
     return folder === undefined || typeof folder === 'string' ? { flags, variables, folder } : undefined;
   } catch {

@@ -21,6 +21,7 @@ import {
   settled,
   unlessFileError,
   unlessUnwritable,
+  type DiagnosisEndpoint,
   type Inputs,
   type ProjectRecord,
   type ProjectService,
@@ -46,6 +47,7 @@ export interface Started {
   readonly plan: StartPlan;
   readonly running: Running;
   readonly ready: ReadyEvent;
+  readonly diagnosis: DiagnosisEndpoint | undefined;
   /** From `filesOfContents`. */
   readonly files: readonly string[];
 }
@@ -158,7 +160,7 @@ export const dataFoldersOf = (plan: StartPlan): string[] =>
   plan.isInMemory ? [] : (plan.cluster === undefined ? nodeFoldersOf(plan) : plan.folders).map(realPath);
 
 function serviceOf(options: StartOptions, started: Started): ProjectService {
-  const { plan, running, ready, files } = started;
+  const { plan, running, ready, diagnosis, files } = started;
   const { consoleUrl, proxyUrl, metricsUrls = [] } = ready;
   const message = readyMessage({ ...ready, elapsedMs: undefined });
   const inputs = inputsOf(options, files, plan.compose?.composition);
@@ -181,6 +183,7 @@ function serviceOf(options: StartOptions, started: Started): ProjectService {
     clusterId: running.clusterId,
     nodeFiles: nodeFoldersOf(plan).map((folder) => join(realPath(folder), 'meta.properties')),
     metricsUrls,
+    diagnosis,
     ports: portsOf(running, ready),
     ...runAddresses(plan, running),
     ...listenersOf(running),

@@ -15,6 +15,7 @@ import type { StartPlan } from '../plan/start-plan.ts';
 import { brokerArguments } from './broker-arguments.ts';
 import { BrokerProcess } from './broker-process.ts';
 import { fenceEarlierBrokers, updateMinIsr } from './cluster-controller.ts';
+import { joinedDiagnosis } from './diagnosis.ts';
 import { writeSecretsFile } from './secrets-file.ts';
 
 /** A broker of a new cluster ended before clients could connect. The broker itself prints the reason. */
@@ -26,7 +27,7 @@ export class ClusterStartError extends Error {
 export async function runInChildren(
   plan: StartPlan,
   cluster: ClusterConfigs,
-  { environment, logger, stopping }: Host,
+  { environment, logger, stopping, collectsFindings }: Host,
 ): Promise<RunningBrokers> {
   const { options, settings, newClusterId } = plan;
   assert(plan.controller !== undefined, 'a cluster has a controller');
@@ -73,13 +74,17 @@ export async function runInChildren(
   const reached = () => children.flatMap(({ forConsole }) => forConsole ?? []);
   const activity = async () => (await Promise.all(reached().map((each) => each.activity()))).flat();
   const served = { brokers: ready.filter((each) => each !== undefined), registryPort: registry?.port };
+  const diagnosis = collectsFindings
+    ? joinedDiagnosis(() => new Map(children.map((each) => [each.nodeId, each.forConsole])))
+    : undefined;
   return {
     ...served,
+    diagnosis,
     clusterId: controller.clusterId,
     request: (api, body) =>
       reached()[0]?.request(api, body, { clientId: 'ottla', principal: THIS_BROKER }) ??
       Promise.reject(new ClusterStartError('all brokers have ended')),
-    consoleTarget: () => ownTarget({ ...served, settings, activity, children: reached }),
+    consoleTarget: () => ownTarget({ ...served, settings, activity, children: reached, findings: diagnosis?.findings }),
     security: async (endpoint) => (await securityOfBroker()).http(endpoint),
     contentsTarget: async () => ({
       access: clusterTransport(settings.config, image().brokers.values(), (await securityOfBroker()).connect.brokers),

@@ -10,11 +10,13 @@ import type { BrokerConfig } from '../../../config/index.ts';
 import { ownTarget } from '../../../front-ends/console/index.ts';
 import { exitWith } from '../../process/index.ts';
 import type { ContentsTarget } from '../../settings/index.ts';
+import { joinedDiagnosis } from './diagnosis.ts';
 import type { Host, Running } from './running.ts';
 import type { StartPlan } from '../plan/start-plan.ts';
 
 /** Runs one node in this process. */
-export async function runInProcess(plan: StartPlan, { environment, logger, stopping }: Host): Promise<Running> {
+export async function runInProcess(plan: StartPlan, host: Host): Promise<Running> {
+  const { environment, logger, stopping } = host;
   const { settings, newClusterId } = plan;
   const { config, listeners, controllerListeners, metrics, schemaRegistry, remoteStorage, voter } = settings;
   if (voter !== undefined) void (await joinVoters(voter, { ...environment, logger })).failed.then(exitWith);
@@ -30,15 +32,25 @@ export async function runInProcess(plan: StartPlan, { environment, logger, stopp
     return { controllerPort: controller.port, hasProblem: candidate && (() => candidate.problem() !== undefined) };
   }
   const extras = { newClusterId, schemaRegistry, controllerListeners, remoteStorage };
-  const broker = await startBroker(config, listeners, environment, metrics, { ...extras, candidate });
+  const isAlone =
+    config.get('process.roles').includes('controller') &&
+    (voter ?? candidate) === undefined &&
+    controllerListeners.length === 0;
+  const observer = host.collectsFindings === true ? await host.testKit.diagnose(settings, isAlone) : undefined;
+  const broker = await startBroker(config, listeners, environment, metrics, { ...extras, candidate, observer });
   stopping.started(broker);
+  void observer?.started(broker);
+  const diagnosis =
+    observer &&
+    (isAlone || host.isSupervised === true ? observer : joinedDiagnosis(() => new Map([[broker.nodeId, observer]])));
   const served = { brokers: [broker], registryPort: broker.schemaRegistryPort };
   return {
     ...served,
     clusterId: broker.clusterId,
     single: broker,
+    diagnosis,
     request: broker.request,
-    consoleTarget: () => ownTarget({ ...served, settings, local: () => [broker] }),
+    consoleTarget: () => ownTarget({ ...served, settings, local: () => [broker], findings: diagnosis?.findings }),
     security: broker.forConsole.security,
     contentsTarget: () => contentsTargetOf(broker, config),
     close: () => broker.close(),

@@ -1,6 +1,6 @@
 /** What a runner gets and returns. */
 import type { Logger, LoggerLevel } from '../../../base/index.ts';
-import type { Broker, Controller, Environment } from '../../../broker/index.ts';
+import type { Broker, Controller, Environment, NodeSettings } from '../../../broker/index.ts';
 import type { ConsoleTarget } from '../../../front-ends/console/index.ts';
 import type { HttpEndpoint, HttpSecurity } from '../../../adapters/http/index.ts';
 import type {
@@ -14,6 +14,7 @@ import type {
   StartOptions,
 } from '../../settings/index.ts';
 import type { ComposeReport } from '../../compose/index.ts';
+import type { BrokerDiagnosis, Diagnosis } from './diagnosis.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Stoppable, Stopping } from '../../process/index.ts';
 import type { TestBrokerReport } from '../plan/test-brokers.ts';
@@ -29,6 +30,10 @@ export interface Host {
   /** When the start began, by `systemClock.elapsed`. */
   readonly startedMs: number;
   readonly testKit: TestKit;
+  /** For nodes outside the test kit, which always does. */
+  readonly collectsFindings?: boolean;
+  /** Whether this process is a broker of a local cluster. */
+  readonly isSupervised?: boolean;
 }
 
 export type Running = RunningBrokers | RunningController;
@@ -59,6 +64,7 @@ export interface RunningBrokers extends Pick<Stoppable, 'close'> {
   readonly unusedFaults?: () => readonly string[];
   readonly hasHadClients?: () => boolean;
   readonly compose?: ComposeReport;
+  readonly diagnosis?: Diagnosis | undefined;
   /** The other clusters of a compose file. */
   readonly further?: readonly RunningBrokers[];
   readonly consoleTarget: () => ConsoleTarget;
@@ -73,7 +79,7 @@ export interface RunningBrokers extends Pick<Stoppable, 'close'> {
 /** Prints the findings, with those of the tests' own brokers, and gives the exit code for that of the command. */
 export type ReportFindings = (code: number, ofTests: readonly TestBrokerReport[]) => Promise<number>;
 
-/** The modules `testing`, `contents` and `kafka-scripts`, which are not in lower layers. Each function loads its code on the first call. */
+/** The modules `test-kit`, `observing`, `contents` and `kafka-scripts`, which are not in lower layers. Each function loads its code on the first call. */
 export interface TestKit {
   /** Those of `--contents` and `--topics`. Rejects with ContentsError. */
   readContents(sources: readonly ContentsSource[]): Promise<Contents[]>;
@@ -83,6 +89,8 @@ export interface TestKit {
     control: ControlEndpoint,
     contents: readonly Contents[],
   ): Promise<RunningBrokers>;
+  /** @param isAlone false for a broker of a cluster */
+  diagnose(settings: NodeSettings, isAlone: boolean): Promise<BrokerDiagnosis>;
   /** Rejects with ContentsError. */
   loadContents(target: ContentsTarget, contents: InitialContents, logger: Logger): Promise<void>;
   /** Runs a script of Apache Kafka against the target, whichever address its arguments have. */

@@ -5,6 +5,7 @@ import type { Broker, BrokerActivity } from '../../../broker/index.ts';
 import type { LocalBroker } from '../../../client/index.ts';
 import { WireError } from '../../../wire/index.ts';
 import { apis, type Api } from '../../../wire/messages/index.ts';
+import type { Diagnosis } from './diagnosis.ts';
 
 /** Environment variable with the node id, set only for the brokers of `ottla start --brokers`. */
 export const BROKER_OF_CLUSTER = 'OTTLA_BROKER_OF_CLUSTER';
@@ -17,13 +18,17 @@ export type StartedMessage = Pick<Broker, 'addresses' | 'openPorts' | 'metricsPo
 
 type Request = Parameters<LocalBroker['request']>;
 /** What the console asks of a broker. */
-type Call = 'activity' | { readonly apiKey: number; readonly body: Request[1]; readonly options: Request[2] };
+type Call =
+  | 'activity'
+  | 'findings'
+  | { readonly group: string }
+  | { readonly apiKey: number; readonly body: Request[1]; readonly options: Request[2] };
 type ResultMessage = { readonly id: number } & (
   | { readonly result: unknown }
   | { readonly error: Pick<Error, 'name' | 'message'> }
 );
 
-export interface ChildBroker extends LocalBroker {
+export interface ChildBroker extends LocalBroker, Diagnosis {
   /** Empty if the broker does not answer. */
   activity(): Promise<BrokerActivity[]>;
 }
@@ -50,6 +55,8 @@ export function childBroker(child: ChildProcess, nodeId: number, clock: Clock): 
     // A signal cannot be sent to another process.
     request: ({ request: { apiKey } }, body, options) =>
       send({ apiKey, body, options: { ...options, closing: undefined } }),
+    findings: () => send('findings'),
+    explain: (group) => send({ group }),
     activity: () => within(clock, ACTIVITY_MS, send<BrokerActivity[]>('activity'), []).catch(() => []),
   };
 }
@@ -61,7 +68,7 @@ export const requestStop = (child: ChildProcess): void => void child.send({ call
 export interface Supervisor {
   readonly nodeId: number;
   /** From now on, the broker answers the calls of the console. */
-  ready(broker: Broker): void;
+  ready(broker: Broker, diagnosis: Diagnosis | undefined): void;
   /** Calls `then` when the process has ended for any reason. */
   onEnded(then: () => void): void;
 }
@@ -74,11 +81,17 @@ export function findSupervisor(): Supervisor | undefined {
   const send = (message: StartedMessage | ResultMessage): void => void process.send?.(message, () => {});
   return {
     nodeId: Number(nodeId),
-    ready({ addresses, openPorts, metricsPort, schemaRegistryPort, forConsole }) {
+    ready({ addresses, openPorts, metricsPort, schemaRegistryPort, forConsole }, diagnosis) {
       process.on('message', ({ id, call }: { readonly id: number; readonly call: Call | 'stop' }) => {
         if (call === 'stop') return void process.emit('SIGTERM');
         if (call === 'activity') return send({ id, result: [forConsole.activity()] });
-        forConsole.request(apis.get(call.apiKey) as Api, call.body, call.options).then(
+        const answer =
+          call === 'findings'
+            ? diagnosis?.findings()
+            : 'group' in call
+              ? diagnosis?.explain(call.group)
+              : forConsole.request(apis.get(call.apiKey) as Api, call.body, call.options);
+        Promise.resolve(answer).then(
           (result) => send({ id, result }),
           ({ name, message }: Error) => send({ id, error: { name, message } }),
         );

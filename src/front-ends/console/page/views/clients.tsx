@@ -7,6 +7,7 @@ import { Card, Filter, Page, Toggle, useFilter, type Parent } from '../parts/lay
 import { Loaded } from '../parts/states.tsx';
 import { Table, type Column } from '../parts/table.tsx';
 import { useRoute } from '../route.ts';
+import { Findings } from './findings.tsx';
 
 const TwoLines = ({ children, below }: Parent & { readonly below: string }): JSX.Element => (
   <>
@@ -62,6 +63,7 @@ export function ClientsPage(): JSX.Element {
   const clients = useCall('clients', {}, LIVE_MS);
   const [matches, { query }] = [useFilter(), useRoute()];
   const gap = useGap('clientsGap');
+  const hasFindings = useCall('status', {}).data?.hasFindings;
   const connected = clients.data?.filter(({ connections }) => connections > 0).length;
   return (
     <Page
@@ -75,6 +77,7 @@ export function ClientsPage(): JSX.Element {
         )
       }
     >
+      {hasFindings && <Findings />}
       {clients.data && <GapNotice gap={gap} />}
       <div class="toolbar">
         <Filter label="Filter clients" />

@@ -40,7 +40,7 @@ function shown(preview: Preview): ComponentChildren {
   );
 }
 
-const COLUMNS: readonly Column<RecordRow>[] = [
+export const COLUMNS: readonly Column<RecordRow>[] = [
   {
     title: 'Time',
     // A zone has from 3 to 9 characters.

@@ -1,6 +1,7 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { isLoopback } from '../../../../base/index.ts';
 import type { HttpClient } from '../../../../adapters/http/index.ts';
+import { clusterRights } from '../../../../client/index.ts';
 import type { ConsoleControl } from '../../target.ts';
 import type { Handlers } from '../call.ts';
 import { checking, Refusal } from '../refusal.ts';
@@ -31,7 +32,14 @@ export const controlCalls: Handlers<'control' | 'findings' | 'request' | 'addFau
   {
     control: async (session) => controlOf(session).state(),
 
-    findings: (session) => controlOf(session).findings(),
+    async findings(session) {
+      const { findings } = session.target;
+      if (findings === undefined) return controlOf(session).findings();
+      // They quote keys of any topic. Who may change the ACLs can read those anyway.
+      if (!(await clusterRights(session.client))('Alter'))
+        throw new Refusal('denied', 'no ACL allows Alter on the cluster');
+      return findings();
+    },
 
     async request(session, input) {
       const found = controlOf(session).request(input.id);

@@ -1,0 +1,76 @@
+/** The findings and the history of groups for a broker that no test controls. */
+import { systemClock } from '../base/index.ts';
+import type { Broker, NodeSettings } from '../broker/index.ts';
+import type { GroupEvent } from '../groups/index.ts';
+import type { Interceptor } from '../server/index.ts';
+import type { BrokerDiagnosis } from '../start/launch/index.ts';
+import { Observation } from './findings/observation.ts';
+import { Exchange } from './traffic/exchange.ts';
+import { GroupHistory } from './traffic/group-history.ts';
+import type { ObservedBrokers } from './traffic/observed-brokers.ts';
+import { placeKey } from './traffic/stored-records.ts';
+
+/** @param isAlone false for a broker of a cluster, which sees only a part of what each client does */
+export function diagnosisOf(settings: NodeSettings, isAlone: boolean): BrokerDiagnosis {
+  const nodeId = settings.config.get('node.id');
+  let broker: Broker | undefined;
+  let troubleMs = -Infinity;
+  const logOf: ObservedBrokers['logOf'] = (_, { topic, partition }) => {
+    const replica = broker?.replicas.replica(topic, partition);
+    return typeof replica === 'object' ? replica.log : undefined;
+  };
+  const brokers: ObservedBrokers = {
+    settings: () => settings,
+    now: () => systemClock.now(),
+    image: () => broker?.image(),
+    ready: () => Promise.resolve(),
+    current: () => broker as Broker,
+    logOf,
+    isRunning: () => true,
+    isCalmSince(ms) {
+      if (
+        broker
+          ?.image()
+          .brokers.values()
+          .some(({ fenced }) => fenced)
+      )
+        troubleMs = systemClock.elapsed();
+      return troubleMs < ms;
+    },
+    hasAdvancedSince: () => false,
+    awaitsLeaders: () => false,
+    hasDiskFault: () => false,
+    endingTransactions: () => Promise.resolve([]),
+    readTopicIds: () => [],
+    answerOfFault: () => undefined,
+  };
+  const oldEnds = new Map<string, number>();
+  const observation = new Observation(brokers, oldEnds, undefined, isAlone ? 'all' : 'one broker');
+  const history = new GroupHistory(systemClock, settings.config.get('group.initial.rebalance.delay.ms'));
+  const interceptor: Interceptor = (frame, connection, run) => {
+    const exchange = Exchange.read(frame, connection);
+    if (exchange === undefined) return run();
+    history.requested(exchange);
+    return observation.observe(nodeId, exchange, run, (next) => next());
+  };
+  return {
+    interceptor,
+    onGroupEvent(event: GroupEvent) {
+      history.changed(event);
+      observation.groupChanged(event);
+    },
+    async started(started) {
+      broker = started;
+      if (!isAlone) return;
+      await started.replicas.opening;
+      for (const topic of started.image().topics)
+        for (const partition of topic.partitions.keys())
+          oldEnds.set(
+            placeKey({ topic, partition }),
+            logOf(nodeId, { topic: topic.name, partition })?.logEndOffset ?? 0,
+          );
+    },
+    findings: () => observation.findings(),
+    explain: async (group) => history.explain(group),
+  };
+}
