@@ -34,6 +34,7 @@ const ENTRIES = {
  */
 const USES = {
   start: [ENTRIES.command, 'src/cli/start/start-command.ts'],
+  file: [ENTRIES.command, 'src/cli/start/start-command.ts', 'src/operations/contents/files/contents-input.ts'],
   kit: [ENTRIES.testing],
   client: [ENTRIES.command, 'src/cli/client-commands.ts'],
   scripts: [ENTRIES.command, 'src/front-ends/kafka-scripts/index.ts'],
