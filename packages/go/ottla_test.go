@@ -9,6 +9,8 @@ import (
 	"math"
 	"net"
 	"net/http"
+	"os"
+	"path/filepath"
 	"reflect"
 	"regexp"
 	"strings"
@@ -175,6 +177,14 @@ type failed struct {
 func (f *failed) Failed() bool                      { return true }
 func (f *failed) Log(parts ...any)                  { fmt.Fprintln(&f.log, parts...) }
 func (f *failed) Logf(format string, values ...any) { fmt.Fprintf(&f.log, format, values...) }
+
+func TestAContentsFileGivesTheBrokersAndTheSignIn(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "ottla.yaml")
+	equal(t, os.WriteFile(file, []byte("cluster: { brokers: 2, secure: true, port: 1 }"), 0o600), nil)
+	broker := ottla.Start(t, ottla.WithContents(file))
+	equal(t, len(broker.Addresses), 2)
+	equal(t, must(tls.Dial("tcp", broker.Addresses[1], broker.Security.TLS)).Close(), nil)
+}
 
 func TestTheLogOfAFailedTestHasWarningsAndTheLastRequests(t *testing.T) {
 	var test failed

@@ -105,7 +105,7 @@ function sectionsOf(page: string): { title: string; blocks: RegExpMatchArray[] }
 async function beginWith(page: string, title: string): Promise<RegExpMatchArray[]> {
   await running?.program.stop();
   await run('ottla stop');
-  rmSync(join(folder, 'data'), { recursive: true, force: true });
+  for (const name of ['data', 'ottla.yaml']) rmSync(join(folder, name), { recursive: true, force: true });
   return sectionsOf(page).find((each) => each.title === title)?.blocks ?? assert.fail(`${page} has no "${title}"`);
 }
 

@@ -147,6 +147,13 @@ def test_a_client_signs_in_with_the_config_of_the_broker(ottla: Broker) -> None:
     assert [record.value for record in ottla.records("orders")] == ["coffee"]
 
 
+def test_a_contents_file_gives_the_brokers_and_the_sign_in(tmp_path: Path) -> None:
+    file = tmp_path / "ottla.yaml"
+    file.write_text("cluster: { brokers: 2, secure: true, port: 1 }")
+    with start(contents=file) as broker:
+        assert (len(broker.addresses), broker.client_config["security.protocol"]) == (2, "SASL_SSL")
+
+
 def test_relative_contents_follow_the_working_directory(pytester: pytest.Pytester) -> None:
     pytester.makepyfile("""
         import json, pytest

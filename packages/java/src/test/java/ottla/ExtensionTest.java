@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
@@ -35,6 +38,16 @@ class ExtensionTest {
     private static final Map<String, String> PARALLEL = Map.of(PREFIX + "enabled", "true",
             PREFIX + "mode.default", "concurrent",
             PREFIX + "config.strategy", "fixed", PREFIX + "config.fixed.parallelism", "4");
+
+    @Test
+    void aContentsFileGivesTheBrokersAndTheSignIn(@TempDir Path folder) throws Exception {
+        Path file = Files.writeString(folder.resolve("ottla.yaml"), "cluster: { brokers: 2, secure: true, port: 1 }");
+        try (Ottla ottla = Ottla.builder().contents(file).start();
+                Admin admin = Admin.create(ottla.clientProperties())) {
+            assertEquals(2, admin.describeCluster().nodes().get().size());
+            assertEquals("SASL_SSL", ottla.clientProperties().get("security.protocol"));
+        }
+    }
 
     @ExtendWith(OttlaExtension.class)
     static class Shared {
