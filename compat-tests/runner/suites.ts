@@ -72,6 +72,7 @@ const LONG: Readonly<Record<string, readonly string[]>> = {
   package: ['--long'],
   pitfalls: ['--broker', 'both'],
   robustness: ['--frames', '2000000', '--arrays-every', '1', '--connections', '10000'],
+  rules: ['--live', '--seeds', '1-12'],
   security: ['--long'],
   share: ['--rounds', '5'],
   streams: ['--long'],
@@ -86,6 +87,7 @@ const RECORD: Readonly<Record<string, readonly string[]>> = {
   'apache-tools': ['--record'],
   config: ['--write'],
   'removed-versions': ['--record'],
+  rules: ['--record'],
 };
 
 /** These run only with `--long`, or by name. */

@@ -9,6 +9,7 @@ export { coordinatorTopic, type CoordinatorTopicOptions } from './coordinators/c
 export type { Forward } from './forwarding/forwarded.ts';
 export { groupCoordinator } from './coordinators/group-coordinator.ts';
 export {
+  closestRelease,
   defaultsOf,
   featureLimitsOf,
   imitate,

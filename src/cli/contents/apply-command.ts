@@ -2,14 +2,21 @@ import { Command } from 'commander';
 import { messageOf, type Terminal } from '../../base/index.ts';
 import { defineOn } from '../session/action.ts';
 import type { Session } from '../session/session.ts';
-import { differencesOf, lineOf, readAllContents, wantedBy, type Difference } from '../../operations/contents/index.ts';
+import {
+  differencesOf,
+  driftOf,
+  lineOf,
+  readAllContents,
+  wantedBy,
+  type Difference,
+} from '../../operations/contents/index.ts';
 
 /** The exit code of a preview that has found a difference. 1 and 2 mean that nothing was compared. */
 const EXIT_DIFFERENT = 3;
 /** The same if `--execute` could not remove a difference, such as a schema that the registry refuses. */
 const EXIT_IMPOSSIBLE = 4;
 
-const MARKS = { change: '+', impossible: '!', kept: ' ' } as const;
+const MARKS = { change: '+', impossible: '!', kept: ' ', drift: '~' } as const;
 
 export function applyCommand(terminal: Terminal): Command {
   const command = new Command('apply')
@@ -37,7 +44,10 @@ async function applyFiles(session: Session, files: readonly string[], options: A
   const onTooFewBrokers = (): void =>
     void reservations.add('The cluster has too few brokers for the replicas of the file.');
   const cluster = { client: await session.client(), registry: () => session.registry(), note, onTooFewBrokers };
-  const differences = await differencesOf(cluster, wanted, resetPasswords);
+  const rules = await driftOf({ ...cluster, properties: await session.properties() }, all);
+  if (rules.uncompared.length > 0)
+    reservations.add(`The cluster does not show ${rules.uncompared.join(', ')}, so a drift there is unknown.`);
+  const differences = [...(await differencesOf(cluster, wanted, resetPasswords)), ...rules.drift];
   const uncompared = Object.entries({
     records: all.some(({ records = {} }) => Object.keys(records).length > 0),
     groups: wanted.groups.size > 0,
@@ -61,13 +71,16 @@ async function applyFiles(session: Session, files: readonly string[], options: A
   await output.result(
     { executed: isExecuted, differences: shown.map(({ kind, resource, text }) => ({ kind, resource, text })) },
     shown.map((each) => `${MARKS[each.kind]} ${lineOf(each)}`).join('\n'),
-    has('change') || has('impossible') ? '' : verdict,
+    has('change') || has('impossible') || has('drift') ? '' : verdict,
+    has('drift')
+      ? 'The cluster has drifted from the file in the lines with ~. This command changes no broker config.'
+      : '',
     has('change') && isExecuted ? 'The changes with + are applied.' : '',
     has('change') && !isExecuted ? 'This is a preview. Add --execute to apply the changes with +.' : '',
   );
   if (has('change') && all.some(({ records, groups }) => (records ?? groups) !== undefined))
     output.note('The records and groups of the file are left out; only a start loads them, into new topics.');
   if (isExecuted && has('impossible')) output.fail('the cluster still differs from the file in the lines with !');
-  else if (has('impossible')) terminal.exitCode = EXIT_IMPOSSIBLE;
+  else if (has('impossible') || (!isExecuted && has('drift'))) terminal.exitCode = EXIT_IMPOSSIBLE;
   else if (!isExecuted && has('change')) terminal.exitCode = EXIT_DIFFERENT;
 }

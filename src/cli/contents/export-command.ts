@@ -1,29 +1,45 @@
 import { resolve } from 'node:path';
 import { Command } from 'commander';
-import { counted, writeReport, type Terminal } from '../../base/index.ts';
+import { counted, diskFileSystem, messageOf, writeReport, type Terminal } from '../../base/index.ts';
 import { defineOn } from '../session/action.ts';
 import { wholeNumber } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
-import { exportCluster } from '../../operations/contents/index.ts';
+import { documentsOf, exportCluster } from '../../operations/contents/index.ts';
 
 const MAX_RECORDS = 10_000;
 
 export function exportCommand(terminal: Terminal): Command {
   const command = new Command('export')
-    .description('write the topics, configs, schemas, ACLs and quotas as a contents file, without passwords')
+    .description('write the rules, topics, schemas, ACLs and quotas as a contents file, without passwords')
     .argument(
       '[file]',
       'a .yaml or .json file, which is replaced; by default, YAML is printed (docs/starting/local-cluster.md)',
     )
-    .option('--records <count>', 'also write this many of the last records of each topic', wholeNumber(0, MAX_RECORDS));
+    .option('--records <count>', 'also write this many of the last records of each topic', wholeNumber(0, MAX_RECORDS))
+    .option('--no-cluster', 'leave out the release, the sign-in and the broker configs (docs/starting/team-rules.md)');
   return defineOn(terminal)(command, exportToFile);
 }
 
-/** Writes nothing unless it has read everything. */
+/** The property `cluster` of a file, as it is written there. */
+async function clusterIn(path: string, note: (text: string) => void): Promise<object> {
+  if (diskFileSystem.info(path) === undefined) return {};
+  try {
+    const documents = await documentsOf(path, diskFileSystem.readFile(path));
+    return Object.assign(
+      {},
+      ...documents.map(({ value }) => (value as { cluster?: unknown } | null)?.cluster),
+    ) as object;
+  } catch (error) {
+    note(`Nothing is kept of the earlier file: ${messageOf(error)}`);
+    return {};
+  }
+}
+
+/** Writes nothing unless it has read everything that this user may read. */
 async function exportToFile(
   session: Session,
   file: string | undefined,
-  { records }: { readonly records?: number },
+  { records, cluster: hasCluster }: { readonly records?: number; readonly cluster: boolean },
 ): Promise<void> {
   const { output, terminal } = session;
   // A topic's name or a slip of the shell's completion would replace another file.
@@ -31,12 +47,14 @@ async function exportToFile(
     throw new Error(`${file} must end in .yaml or .json; without a file, the contents are printed`);
   const source = {
     client: await session.client(),
+    properties: await session.properties(),
     registry: () => session.registry(),
     isRegistryNamed: (await session.properties()).has('schema.registry.url'),
     note: (text: string) => output.note(text),
   };
   const isJson = file === undefined ? output.isJson : !/\.ya?ml$/i.test(file);
-  const { text, counts } = await exportCluster(source, { records, isJson });
+  const earlier = file === undefined ? {} : await clusterIn(resolve(terminal.cwd(), file), source.note);
+  const { text, counts } = await exportCluster(source, { records, isJson, hasCluster, earlier });
   if (file === undefined) return void (await output.write(text));
   writeReport(resolve(terminal.cwd(), file), text);
   const listed = Object.entries(counts).map(([noun, count]) => counted(count, noun));

@@ -104,6 +104,7 @@ export function startCommand(): Command {
     .addOption(proxyUrl)
     .addOption(option('secure'))
     .addOption(option('acls'))
+    .addOption(option('user'))
     .addOption(option('config'))
     .option(
       '--contents <file...>',

@@ -10,6 +10,7 @@ import type { ConversionServices } from './removed/conversions.ts';
 import { LATEST_RELEASE, readImitation, type ImitationSettings } from './settings.ts';
 import { strict } from './strict.ts';
 
+export { closestRelease } from './release.ts';
 export * from './settings.ts';
 
 /**

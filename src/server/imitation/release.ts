@@ -1,5 +1,6 @@
 /** The APIs, versions and features of a release of Apache Kafka. */
 import { apis } from '../../wire/messages/index.ts';
+import { LATEST_RELEASE, RELEASES } from './settings.ts';
 
 export type Range = readonly [lowest: number, highest: number];
 
@@ -61,6 +62,30 @@ export function latestRelease(name: string): Release {
     return listeners.includes('broker') ? [[apiKey, [lowest, highest - Number(latestVersionUnstable)]] as const] : [];
   });
   return { name, versions: new Map(versions), features: new Map(), unused: [] };
+}
+
+/**
+ * The release whose highest versions differ least from those that a broker advertises; of equal ones the oldest.
+ * @param metadataVersion the highest level that the broker supports; undefined with ZooKeeper
+ */
+export async function closestRelease(
+  advertised: readonly { readonly apiKey: number; readonly maxVersion: number }[],
+  metadataVersion: number | undefined,
+): Promise<{ readonly name: string; readonly isExact: boolean }> {
+  let closest = { name: LATEST_RELEASE, distance: Infinity, isExact: false };
+  for (const name of RELEASES) {
+    const { versions } = name === LATEST_RELEASE ? latestRelease(name) : await loadRelease(name);
+    // The APIs between brokers and those of plug-ins are in no table.
+    const differing = advertised.filter(
+      ({ apiKey, maxVersion }) => (versions.get(apiKey)?.[1] ?? maxVersion) !== maxVersion,
+    );
+    const unknown = advertised.filter(({ apiKey }) => !versions.has(apiKey));
+    const hasOtherLevel =
+      metadataVersion !== undefined && metadataVersion !== (METADATA_VERSIONS[name] ?? metadataVersion);
+    const distance = differing.length + unknown.length + Number(hasOtherLevel);
+    if (distance < closest.distance) closest = { name, distance, isExact: differing.length === 0 };
+  }
+  return closest;
 }
 
 function featuresOf(name: string): ReadonlyMap<string, number> {

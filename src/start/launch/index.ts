@@ -7,6 +7,7 @@ export { launch } from './launch.ts';
 export { serveRequests } from './on-request/serve-requests.ts';
 export { printOverrideFile } from './plan/compose-plan.ts';
 export { foldersOnDisk, withPorts, withPortsOf, type Plan } from './plan/plan.ts';
+export { signInOf, type SignIn, type SignInWishes } from './plan/sign-in.ts';
 export { prepareStart, readStartPlan } from './plan/start-plan.ts';
 export { surroundingRun, type SurroundingRun, type TestBrokerReport } from './plan/test-brokers.ts';
 export { MAX_CONTROLLERS, TEST_CONTROLLER } from './plan/test-nodes.ts';

@@ -12,7 +12,16 @@ import {
 /** More brokers would only compete for processors and memory. */
 export const MAX_BROKERS = 99;
 
-export type FlagKind = 'boolean' | 'brokers' | 'port' | 'first port' | 'release' | 'configs' | 'path' | 'paths';
+export type FlagKind =
+  | 'boolean'
+  | 'brokers'
+  | 'port'
+  | 'first port'
+  | 'release'
+  | 'configs'
+  | 'name'
+  | 'path'
+  | 'paths';
 
 export interface ClusterFlag {
   /** As Commander reads it. */
@@ -59,6 +68,11 @@ export const CLUSTER_FLAGS: Readonly<Record<ClusterFlagName, ClusterFlag>> = {
     `require TLS and a password; write the keys and settings for clients to this folder (default ${DEFAULT_SECURE_FOLDER})`,
   ),
   acls: flag('--acls', 'boolean', 'with --secure: users other than admin may do only what ACLs allow'),
+  user: flag(
+    '--user <name>',
+    'name',
+    'with --secure: the settings for clients are for this user instead of admin (docs/starting/team-rules.md)',
+  ),
   config: flag('-c, --config <name=value...>', 'configs', 'any broker config of Apache Kafka; may be repeated'),
   remoteStorage: place(
     '--remote-storage <location>',

@@ -25,6 +25,7 @@ const REPLACED_BY: Readonly<Partial<Record<ClusterFlagName, (flags: StartFlags) 
   brokers: ({ compose }) => compose,
   secure: ({ compose }) => compose,
   acls: ({ compose }) => compose,
+  user: ({ compose }) => compose,
   compose: ({ port, brokers, controllers, from, secure }) => port ?? brokers ?? controllers ?? from ?? secure,
   metrics: ({ metricsPort }) => metricsPort,
   metricsPort: ({ metrics }) => (metrics ? undefined : true),

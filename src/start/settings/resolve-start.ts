@@ -63,9 +63,9 @@ function withMode(
   const { control, turbulence, faults, startedBy } = flags;
   const options = { ...(flags.detach && { logFormat: 'text' as const }), ...flags, ...implied };
   if (compose !== undefined) {
-    const { port, brokers, from, secure, acls, image, idsFromZero, writeProperties, ...others } = options;
+    const { port, brokers, from, secure, acls, user, image, idsFromZero, writeProperties, ...others } = options;
     const hidden = { image, 'ids-from-zero': idsFromZero, 'write-properties': writeProperties };
-    for (const [name, value] of Object.entries({ port, brokers, controllers, from, secure, acls, ...hidden }))
+    for (const [name, value] of Object.entries({ port, brokers, controllers, from, secure, acls, user, ...hidden }))
       if (value !== undefined) refuse('--compose', `cannot be used with --${name}`);
     // With both flags, the user has asked for a test broker.
     const isForTests = caller === 'run' || startedBy !== undefined || (control !== undefined && flags.memory === true);

@@ -130,6 +130,8 @@ interface NodeFlags {
   readonly secure?: string | true;
   /** Whether users other than that of `secure` need ACLs. */
   readonly acls?: boolean;
+  /** The user in the settings that `secure` writes for clients. */
+  readonly user?: string;
   /** Set by the entry point of the container image, to a mounted `server.properties` if there is one. */
   readonly image?: string | true;
   readonly writeProperties?: string;

@@ -21,8 +21,13 @@ export interface TestLogger {
   error(message: string, fields?: Readonly<Record<string, unknown>>): void;
 }
 
-/** Credentials for `security: true`. Options of kafkajs: `ssl: { ca }, sasl: { mechanism: 'plain', username, password }`. */
+/** Credentials for `security: true`. Options of kafkajs: `ssl: hasTls && { ca }, sasl: { mechanism, username, password }`. */
 export interface TestSecurity {
+  /** `plain`, unless `sasl.enabled.mechanisms` leaves it out. */
+  readonly mechanism: 'plain' | 'scram-sha-256' | 'scram-sha-512';
+  /** False with `security.inter.broker.protocol=SASL_PLAINTEXT`. */
+  readonly hasTls: boolean;
+  /** A super user, unless `cluster.user` names another. */
   readonly username: string;
   readonly password: string;
   /** The CA certificate that clients must trust, PEM. */

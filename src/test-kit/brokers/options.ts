@@ -90,9 +90,12 @@ async function settingsOf(options: TestClusterOptions, schema: Schema, defaultBr
   const all = await readAllContents([...files, Object.fromEntries(stated)]);
   const cluster = clusterOf(all);
   const contents = all.filter(hasContents);
-  const { properties, credentials } =
-    (options.security ?? cluster.secure) === true ? await secure(usersOf(contents)) : {};
-  if (credentials !== undefined) contents.push({ users: { [credentials.username]: credentials.password } });
+  const given = propertiesOf({ ...cluster.config, ...options.config });
+  const { signIn, credentials } =
+    (options.security ?? cluster.secure) === true
+      ? await secure({ given, users: usersOf(contents), user: cluster.user })
+      : {};
+  if (signIn !== undefined) contents.push({ users: { ...signIn.users, [signIn.username]: signIn.password } });
   // The keys of a test are in memory, so its authorizer is turned on as ACLs do it.
   if (cluster.acls === true && credentials !== undefined) contents.push({ acls: [] });
   const warnings = { ...silentLogger, warn: (message: string) => warn(logger, message) };
@@ -106,7 +109,7 @@ async function settingsOf(options: TestClusterOptions, schema: Schema, defaultBr
     logger: warnings,
     variables: {},
     contents,
-    security: properties && credentials && { properties, user: credentials.username },
+    security: signIn && { properties: signIn.properties, user: signIn.superUser.username },
   });
   prepareStart(plan, warnings);
   const turbulenceSeed = turbulence === undefined ? plan.options.turbulence : seedOf(turbulence);

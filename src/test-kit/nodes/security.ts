@@ -1,16 +1,12 @@
 import { systemClock, systemRandom } from '../../base/index.ts';
 import type { TestSecurity } from '../api/index.ts';
-import type { Properties } from '../../config/index.ts';
+import { signInOf, type SignIn, type SignInWishes } from '../../start/launch/index.ts';
 
 const USER = 'test';
 
-/**
- * Makes keys and a password, and the configs of a listener with TLS and SASL.
- * @param users passwords of additional users, by name
- */
-export async function secure(
-  users: Readonly<Record<string, string>>,
-): Promise<{ properties: Properties; credentials: TestSecurity }> {
+/** Makes keys and a password, and the configs of a listener with SASL. */
+export async function secure(wishes: SignInWishes): Promise<{ signIn: SignIn; credentials: TestSecurity }> {
+  const { users } = wishes;
   const { newSecurity } = await import('../../security/authentication/certificates/index.ts');
   const password = users[USER] ?? systemRandom.bytes(18).toString('base64url');
   const { authority, server, client, properties } = newSecurity(
@@ -24,12 +20,15 @@ export async function secure(
     ['ssl.keystore.certificate.chain', server.certificatePem],
     ['ssl.truststore.certificates', authority.certificatePem],
   ] as const;
+  const signIn = signInOf(new Map(added), { username: USER, password }, users, wishes);
   const credentials = {
-    username: USER,
-    password,
+    mechanism: signIn.mechanism.toLowerCase() as Lowercase<SignIn['mechanism']>,
+    hasTls: signIn.protocol === 'SASL_SSL',
+    username: signIn.username,
+    password: signIn.password,
     ca: authority.certificatePem,
     key: client.keyPem,
     cert: client.certificatePem,
   };
-  return { properties: new Map(added), credentials };
+  return { signIn, credentials };
 }

@@ -20,6 +20,9 @@ export type Difference = {
   readonly text: string;
 } & (
   | { readonly kind: 'change'; readonly apply: () => Promise<unknown> }
-  /** `impossible`: the cluster cannot become as the file says. `kept`: it has more than the file, and nothing is deleted. */
-  | { readonly kind: 'impossible' | 'kept' }
+  /**
+   * `impossible`: the cluster cannot become as the file says. `kept`: it has more than the file, and nothing is deleted. `drift`: it
+   * has other rules than the file's `cluster`.
+   */
+  | { readonly kind: 'impossible' | 'kept' | 'drift' }
 );

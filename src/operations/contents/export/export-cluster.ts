@@ -1,17 +1,24 @@
 /** The contents of any cluster as a file. */
 import { MAX_JSON_BYTES } from '../../../input/index.ts';
 import { DEFAULT_SCHEMAS_TOPIC, exactJson } from '../../../schemas/serde/index.ts';
-import { allSucceeded, describeTopics, type Client } from '../../../client/index.ts';
+import { allSucceeded, describeTopics } from '../../../client/index.ts';
+import { topicSynonyms } from '../../../config/index.ts';
 import { SENT_BACK_TOPIC } from '../../admin/index.ts';
 import { documentsOf, MAX_YAML_BYTES } from '../files/contents-input.ts';
+import { readRules, type RulesSource } from './cluster-rules.ts';
+import { clusterSection, keptSettings } from './cluster-section.ts';
 import { exportedRecords } from './records.ts';
 import { SchemaForms } from './schema-forms.ts';
 import { exportedSchemas, type SchemaSource } from './schemas.ts';
-import { exportedAcls, exportedQuotas, exportedTopics } from './settings.ts';
+import { aclsOf, exportedAcls, exportedQuotas, exportedTopics } from './settings.ts';
 
 export interface ExportOptions {
   readonly records?: number | undefined;
   readonly isJson: boolean;
+  /** Whether the file gets the rules of the cluster. */
+  readonly hasCluster: boolean;
+  /** The property `cluster` of the file that is replaced. */
+  readonly earlier: object;
 }
 
 export interface Exported {
@@ -23,10 +30,7 @@ export interface Exported {
 /** A start creates these itself. */
 const OF_CLUSTER = [DEFAULT_SCHEMAS_TOPIC, SENT_BACK_TOPIC, '__remote_log_metadata'];
 
-export async function exportCluster(
-  source: SchemaSource & { readonly client: Client },
-  options: ExportOptions,
-): Promise<Exported> {
+export async function exportCluster(source: SchemaSource & RulesSource, options: ExportOptions): Promise<Exported> {
   const [{ client, note }, { isJson }] = [source, options];
   const described = allSucceeded(await describeTopics(client));
   const topics = described.filter(({ name, isInternal }) => !isInternal && !OF_CLUSTER.includes(name));
@@ -45,15 +49,35 @@ export async function exportCluster(
     const [document] = await documentsOf(isJson ? '.json' : '.yaml', Buffer.from(textOf([[[[value]]]])));
     return (document?.value as unknown[][][][])[0]?.[0]?.[0]?.[0];
   };
+  const acls = await aclsOf(client);
+  if (acls === 'denied')
+    note('Unknown, because this user lacks Describe on the cluster: the ACLs. A start from the file checks no rights.');
+  const section = options.hasCluster
+    ? clusterSection(await readRules(source, described), typeof acls !== 'string', note)
+    : undefined;
+  const cluster = { ...keptSettings(options.earlier, section), ...section };
   const settings = {
+    cluster,
     topics: await exportedTopics(client, topics, note),
     schemas: await exportedSchemas(source),
-    acls: await exportedAcls(client, note),
-    quotas: await exportedQuotas(client),
+    acls: exportedAcls(typeof acls === 'string' ? [] : acls, note),
+    quotas: await exportedQuotas(client, note),
   };
+  if (cluster.acls === true && cluster.user === undefined)
+    note('Clients of a start are a super user. To meet the ACLs, name your service in cluster.user, or with --user.');
+  else if (cluster.secure !== true && settings.acls.length > 0)
+    note(
+      'The ACLs turn on the authorizer of a start, and their users are not exported. Start with --secure to be a super user.',
+    );
+  const inherited = Object.entries(topicSynonyms).flatMap(([name, synonym]) => {
+    const value = cluster.config?.[synonym];
+    return value === undefined ? [] : [[name, value] as const];
+  });
   const records = await exportedRecords(client, topics, {
     count: options.records ?? 0,
-    configs: new Map(settings.topics.map(({ name, config = {} }) => [name, config])),
+    configs: new Map(
+      settings.topics.map(({ name, config = {} }) => [name, { ...Object.fromEntries(inherited), ...config }]),
+    ),
     forms: new SchemaForms(await source.registry(), settings.schemas, readBack),
     checkSize,
     note,

@@ -1,14 +1,17 @@
 /** Topics, ACLs and quotas in the form of contents. */
 import {
   allSucceeded,
+  asValue,
   compareNames,
   describeAcls,
   describeConfigs,
   describeQuotas,
   isKafkaError,
   type Client,
+  type KafkaError,
   type TopicDescription,
 } from '../../../client/index.ts';
+import { listed } from '../../../base/index.ts';
 import { THROTTLE_CONFIGS } from '../../admin/index.ts';
 import { configSource, topicConfigs } from '../../../config/index.ts';
 import {
@@ -25,6 +28,10 @@ import { aclText, nameOf } from '../apply/rights-differences.ts';
 
 type Note = (text: string) => void;
 
+const DENIED: readonly number[] = [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, ErrorCode.TOPIC_AUTHORIZATION_FAILED];
+
+export const isDenied = ({ code }: KafkaError): boolean => DENIED.includes(code);
+
 /** So that two exports of one cluster are equal. */
 const sorted = <T>(all: readonly T[]): T[] =>
   all.toSorted((one, other) => compareNames(JSON.stringify(one), JSON.stringify(other)));
@@ -35,7 +42,16 @@ export async function exportedTopics(
   note: Note,
 ): Promise<Exclude<DeclaredTopic, string>[]> {
   const resources = topics.map(({ name }) => ({ type: 'topic' as const, name }));
-  const described = allSucceeded(await describeConfigs(client, resources));
+  const described = await describeConfigs(client, resources);
+  const denied = described.filter(({ error }) => error !== undefined && isDenied(error));
+  allSucceeded([...new Set(described).difference(new Set(denied))]);
+  if (denied.length > 0)
+    note(
+      `Unknown, because this user lacks DescribeConfigs on them: the configs of ${listed(
+        denied.map(({ name }) => name),
+        10,
+      )}.`,
+    );
   // They name the replicas of a move.
   const throttles: readonly string[] = Object.values(THROTTLE_CONFIGS.replicas);
   const unknown = new Set<string>();
@@ -74,10 +90,16 @@ function resourceOf({ resourceType, resourceName, patternType }: Acl): Partial<A
   return byType[resourceType] && { ...byType[resourceType], ...(isPrefix && { prefixed: true }) };
 }
 
-export async function exportedAcls(client: Client, note: Note): Promise<AclToCreate[]> {
-  const acls = await describeAcls(client).catch((error: Error) =>
-    isKafkaError(error) && error.code === ErrorCode.SECURITY_DISABLED ? [] : Promise.reject(error),
-  );
+/** Only an authorizer denies a request. */
+export async function aclsOf(client: Client): Promise<readonly Acl[] | 'disabled' | 'denied'> {
+  const acls = await describeAcls(client).catch(asValue);
+  if (!isKafkaError(acls)) return acls;
+  if (acls.code === ErrorCode.SECURITY_DISABLED) return 'disabled';
+  if (isDenied(acls)) return 'denied';
+  throw acls;
+}
+
+export function exportedAcls(acls: readonly Acl[], note: Note): AclToCreate[] {
   const rules = acls.flatMap((acl) => {
     const { principal, host, permissionType, operation } = acl;
     const resource = resourceOf(acl);
@@ -91,10 +113,6 @@ export async function exportedAcls(client: Client, note: Note): Promise<AclToCre
     };
     return resource === undefined ? [] : { rule, operation: nameOf(AclOperation, operation) };
   });
-  if (rules.length > 0)
-    note(
-      'The ACLs turn on the authorizer of a start, and their users are not exported. Start with --secure to be a super user.',
-    );
   const joined = [...Map.groupBy(rules, ({ rule }) => JSON.stringify(rule)).values()].map((all) => ({
     ...(all[0] as (typeof rules)[number]).rule,
     operations: all.map(({ operation }) => operation).sort(),
@@ -102,12 +120,17 @@ export async function exportedAcls(client: Client, note: Note): Promise<AclToCre
   return sorted(joined);
 }
 
-export async function exportedQuotas(client: Client): Promise<QuotaToSet[]> {
-  const quotas = (await describeQuotas(client)).map(({ entity: { user, 'client-id': clientId, ip }, values }) => ({
-    ...(user !== undefined && { user }),
-    ...(clientId !== undefined && { clientId }),
-    ...(ip !== undefined && { ip }),
-    limits: Object.fromEntries(sorted(Object.entries(values))),
-  }));
+export async function exportedQuotas(client: Client, note: Note): Promise<QuotaToSet[]> {
+  const described = await describeQuotas(client).catch(asValue);
+  if (isKafkaError(described) && !isDenied(described)) throw described;
+  if (isKafkaError(described)) note('Unknown, because this user lacks DescribeConfigs on the cluster: the quotas.');
+  const quotas = (isKafkaError(described) ? [] : described).map(
+    ({ entity: { user, 'client-id': clientId, ip }, values }) => ({
+      ...(user !== undefined && { user }),
+      ...(clientId !== undefined && { clientId }),
+      ...(ip !== undefined && { ip }),
+      limits: Object.fromEntries(sorted(Object.entries(values))),
+    }),
+  );
   return sorted(quotas);
 }

@@ -41,6 +41,7 @@ const SCHEMAS: Readonly<Record<FlagKind, Schema>> = {
       v.metadata({ properties: Object.fromEntries([...brokerConfigs.keys()].map((name) => [name, {}])) }),
     ),
   ),
+  name: v.pipe(text, v.regex(/^\P{C}+$/u, 'a name')),
   path,
   paths: v.union([
     path,

@@ -80,6 +80,7 @@ export interface ClusterSettings {
   readonly strict?: boolean;
   readonly secure?: boolean;
   readonly acls?: boolean;
+  readonly user?: string;
   readonly config?: Readonly<Record<string, string | number | boolean>>;
   readonly compose?: string | readonly string[];
   readonly remoteStorage?: string;

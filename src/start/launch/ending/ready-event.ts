@@ -177,10 +177,10 @@ function placeOf({ location }: RemoteStorageSettings): string {
   return `${root}/${location.prefix}`.replace(/\/$/, '');
 }
 
-/** The listeners with TLS and passwords; that of `--secure` comes first. */
-const securedListeners = (settings: NodeSettings): string[] =>
+/** The listeners that fit the settings for clients; that of `--secure` comes first. */
+const securedListeners = (settings: NodeSettings, { signIn }: SecureFolder): string[] =>
   listenerNames(settings)
-    .filter((name) => listenerProtocol(settings.config, name) === 'SASL_SSL')
+    .filter((name) => listenerProtocol(settings.config, name) === (signIn?.protocol ?? 'SASL_SSL'))
     .sort((one, other) => Number(other === 'SASL_SSL') - Number(one === 'SASL_SSL'));
 
 /** Where clients connect. `isSecured` says that `--secure` has written their settings. */
@@ -188,7 +188,7 @@ export function clientAddresses(
   { settings, secure }: StartPlan,
   { brokers, registryPort }: Ready,
 ): { readonly bootstrapServers: string; readonly registryUrl: string | undefined; readonly isSecured: boolean } {
-  const [secured] = secure === undefined ? [] : securedListeners(settings);
+  const [secured] = secure === undefined ? [] : securedListeners(settings, secure);
   const registry = openRegistry(settings, registryPort);
   return {
     bootstrapServers: bootstrapServers(brokers, secured ?? listenerNames(settings)[0] ?? ''),
@@ -205,7 +205,7 @@ function secureLines(
   registryPort: number | undefined,
 ): string[] {
   const names = listenerNames(settings);
-  const secured = securedListeners(settings);
+  const secured = securedListeners(settings, folder);
   const [listener] = secured;
   if (listener === undefined)
     return ['No listener has both TLS and passwords, so --secure wrote no settings for clients'];

@@ -46,11 +46,12 @@ export interface ClusterConfigs {
 /** Rejects with UnusableConfigError. */
 export async function readClusterConfigs(
   options: StartOptions & { readonly brokers: number },
-  { variables, security }: PlanInput,
+  input: PlanInput,
 ): Promise<ClusterConfigs> {
+  const { variables, security } = input;
   const { given: ofUser, clusterId, notes } = gatherConfigs(options, variables);
   refuseContradictions(options);
-  const secure = await secureFolder(options);
+  const secure = await secureFolder(options, input);
   const ofSecurity = (secure ?? security)?.properties;
   const defaults = mergeProperties(clusterProperties(options.brokers), ofSecurity ?? new Map());
   const given = mergeProperties(defaults, ofUser);

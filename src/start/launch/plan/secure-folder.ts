@@ -10,7 +10,15 @@ import {
   readPropertiesFile,
   type Properties,
 } from '../../../config/index.ts';
-import { DEFAULT_SECURE_FOLDER, propertiesText, wordsOf, type StartOptions } from '../../settings/index.ts';
+import {
+  DEFAULT_SECURE_FOLDER,
+  gatherConfigs,
+  propertiesText,
+  wordsOf,
+  type StartOptions,
+} from '../../settings/index.ts';
+import type { PlanInput } from './plan-input.ts';
+import { PLAIN_USERS, signInOf, type SignIn, type SignInWishes } from './sign-in.ts';
 
 const USER = 'admin';
 const BROKER_FILE = 'broker.properties';
@@ -19,18 +27,20 @@ const FILES = [
   'broker.pem',
   'ca.pem',
   'client.properties',
+  'admin.properties',
   'librdkafka.conf',
   'client.py',
   'kafkajs.cjs',
   'schema-registry.cjs',
 ];
-const PLAIN = 'listener.name.sasl_ssl.plain.sasl.jaas.config';
 
 /** A folder with keys, certificates and settings for the broker and its clients (`--secure`). */
 export interface SecureFolder {
   readonly path: string;
   /** Configs of the broker. */
   readonly properties: Properties;
+  /** Undefined if the folder's own file has no password of the super user. */
+  readonly signIn: SignIn | undefined;
   /** Stores new keys, which only the owner can read. Throws UnusableConfigError or FileError. */
   write(): void;
   /**
@@ -47,16 +57,32 @@ const WITH_ACLS = [
 ] as const;
 
 /** Undefined without `--secure`. Rejects with UnusableConfigError. */
-export async function secureFolder({ secure, acls, host }: StartOptions): Promise<SecureFolder | undefined> {
+export async function secureFolder(
+  options: StartOptions,
+  { variables, contents = [], security }: PlanInput,
+): Promise<SecureFolder | undefined> {
+  const { secure, acls, host, user } = options;
   if (secure === undefined) {
+    if (user !== undefined && security === undefined)
+      throw new UnusableConfigError([
+        {
+          name: '--user',
+          message: `${wordsOf(options)('--user')} needs ${wordsOf(options)('--secure')}, because clients without a password are all the same user`,
+        },
+      ]);
     if (acls !== true) return undefined;
     const message = '--acls needs --secure, because clients without a password are all the same user';
     throw new UnusableConfigError([{ name: '--acls', message }]);
   }
-  const folder = await readSecureFolder(secure === true ? DEFAULT_SECURE_FOLDER : secure, host);
-  if (acls !== true) return folder;
+  const { given } = gatherConfigs(options, variables);
+  const users = Object.fromEntries(contents.flatMap((each) => Object.entries(each.users ?? {})));
+  const folder = await readSecureFolder(secure === true ? DEFAULT_SECURE_FOLDER : secure, host, { given, users, user });
   // The super users of the folder's own file stay.
-  return { ...folder, properties: new Map([...WITH_ACLS, ...folder.properties]) };
+  const properties = new Map([...(acls === true ? WITH_ACLS : []), ...folder.properties]);
+  // A file comes with a clone, and must not open a port to other machines.
+  const listeners = options.fromFile?.includes('secure') === true ? properties.get('listeners') : undefined;
+  if (listeners !== undefined) properties.set('listeners', listeners.replace('://:', '://localhost:'));
+  return { ...folder, properties };
 }
 
 /** Without the listener that the nodes of a local cluster have for each other. */
@@ -81,7 +107,11 @@ export function refuseUndoneSecurity(settings: NodeSettings, options: StartOptio
 }
 
 /** Reads the folder, or makes new keys and a new password in memory. */
-export async function readSecureFolder(path: string, host: string | undefined): Promise<SecureFolder> {
+export async function readSecureFolder(
+  path: string,
+  host: string | undefined,
+  wishes: SignInWishes = { given: new Map(), users: {}, user: undefined },
+): Promise<SecureFolder> {
   const folder = resolve(path);
   const file = `${folder}/${BROKER_FILE}`;
   let unwritten = diskFileSystem.info(file) === undefined ? await newFiles(folder, host) : undefined;
@@ -95,11 +125,19 @@ export async function readSecureFolder(path: string, host: string | undefined): 
   }))
     if (properties.get(name)?.endsWith(`${basename(folder)}/${own}`)) properties.set(name, `${folder}/${own}`);
   const { readJaas } = await import('../../../security/authentication/index.ts');
-  const jaas = readJaas(properties.get(PLAIN) ?? '');
-  const password = typeof jaas === 'string' ? undefined : jaas.options.get(`user_${USER}`);
+  const jaas = readJaas(properties.get(PLAIN_USERS) ?? '');
+  const plainUsers = Object.fromEntries(
+    [...(typeof jaas === 'string' ? [] : jaas.options)].flatMap(([name, text]) =>
+      name.startsWith('user_') ? [[name.slice(5), text] as const] : [],
+    ),
+  );
+  const password = plainUsers[USER];
+  const signIn =
+    password === undefined ? undefined : signInOf(properties, { username: USER, password }, plainUsers, wishes);
   return {
     path: folder,
-    properties,
+    properties: signIn?.properties ?? properties,
+    signIn,
     write() {
       if (unwritten !== undefined) {
         // Another start may have been faster.
@@ -110,16 +148,19 @@ export async function readSecureFolder(path: string, host: string | undefined): 
       ignoreInGit(folder);
     },
     describe: (bootstrapServers, registryUrl, clients = 'Clients') => {
-      if (password === undefined) return `${clients} need TLS and a password`;
-      const options = { folder, bootstrapServers, registryUrl, password };
+      if (signIn === undefined) return `${clients} need TLS and a password`;
+      const options = { folder, bootstrapServers, registryUrl, ...signIn };
+      const isAdmin = signIn.username === USER;
+      const hasTls = signIn.protocol === 'SASL_SSL';
       writePrivateFiles(folder, {
         ...clientFiles(options),
+        ...(!isAdmin && { 'admin.properties': clientFiles({ ...options, ...signIn.superUser })['client.properties'] }),
         ...(registryUrl && { 'schema-registry.cjs': registryModule(options) }),
       });
       const inShell = (name: string): string => shellWord(`${folder}/${name}`);
       const inCode = (name: string): string => `'${folder.replace(/['\\]/g, '\\$&')}/${name}'`;
       return [
-        `${clients} need TLS and a password. Their settings for user ${USER} are in ${folder}:`,
+        `${clients} need ${hasTls ? 'TLS and ' : ''}a password. Their settings for user ${signIn.username} are in ${folder}:`,
         `  Java, and Apache Kafka's tools   kafka-topics.sh --bootstrap-server ${bootstrapServers} --command-config ${inShell('client.properties')} --list`,
         `  librdkafka, kcat                 kcat -F ${inShell('librdkafka.conf')} -L`,
         `  kafkajs                          new Kafka(require(${inCode('kafkajs.cjs')}))`,
@@ -127,8 +168,9 @@ export async function readSecureFolder(path: string, host: string | undefined): 
         ...(registryUrl === undefined
           ? []
           : [
-              `  schema registry                  curl --cacert ${inShell('ca.pem')} -u ${USER} ${registryUrl}/subjects`,
+              `  schema registry                  curl ${hasTls ? `--cacert ${inShell('ca.pem')} ` : ''}-u ${shellWord(signIn.username)} ${registryUrl}/subjects`,
             ]),
+        ...(isAdmin ? [] : [`  as the super user ${USER}          ottla topics -F ${inShell('admin.properties')}`]),
       ].join('\n');
     },
   };
@@ -178,31 +220,35 @@ async function newFiles(
   };
 }
 
-interface ClientOptions {
+interface ClientOptions extends SignIn {
   readonly folder: string;
   readonly bootstrapServers: string;
   readonly registryUrl: string | undefined;
-  readonly password: string;
 }
 
-function clientFiles({ folder, bootstrapServers, registryUrl, password }: ClientOptions): Record<string, string> {
+function clientFiles(
+  options: ClientOptions,
+): Record<'client.properties' | 'librdkafka.conf' | 'client.py' | 'kafkajs.cjs', string> {
+  const { folder, bootstrapServers, registryUrl, protocol, mechanism, username, password } = options;
+  const hasTls = protocol === 'SASL_SSL';
+  const module = mechanism === 'PLAIN' ? 'plain.PlainLoginModule' : 'scram.ScramLoginModule';
   const ca = `${folder}/ca.pem`;
-  const login = jaasText('plain.PlainLoginModule', Object.entries({ username: USER, password }));
+  const login = jaasText(module, Object.entries({ username, password }));
   const librdkafka = {
     'bootstrap.servers': bootstrapServers,
-    'security.protocol': 'SASL_SSL',
-    'sasl.mechanism': 'PLAIN',
-    'sasl.username': USER,
+    'security.protocol': protocol,
+    'sasl.mechanism': mechanism,
+    'sasl.username': username,
     'sasl.password': password,
-    'ssl.ca.location': ca,
+    ...(hasTls && { 'ssl.ca.location': ca }),
   };
-  const account = `${USER}:${password}`;
+  const account = `${username}:${password}`;
   const python = (name: string, config: object): string => `${name} = ${JSON.stringify(config, undefined, 4)}\n`;
   return {
     'client.properties': propertiesText([
       ['bootstrap.servers', bootstrapServers],
-      ['security.protocol', 'SASL_SSL'],
-      ['sasl.mechanism', 'PLAIN'],
+      ['security.protocol', protocol],
+      ['sasl.mechanism', mechanism],
       ['sasl.jaas.config', login],
       ['ssl.truststore.type', 'PEM'],
       ['ssl.truststore.location', ca],
@@ -228,8 +274,8 @@ function clientFiles({ folder, bootstrapServers, registryUrl, password }: Client
 
 module.exports = {
   brokers: ${JSON.stringify(bootstrapServers.split(','))},
-  ssl: { ca: [readFileSync(${JSON.stringify(ca)}, 'utf8')] },
-  sasl: { mechanism: 'plain', username: '${USER}', password: ${JSON.stringify(password)} },
+  ssl: ${hasTls ? `{ ca: [readFileSync(${JSON.stringify(ca)}, 'utf8')] }` : 'false'},
+  sasl: { mechanism: '${mechanism.toLowerCase()}', username: ${JSON.stringify(username)}, password: ${JSON.stringify(password)} },
 };
 `,
   };
@@ -239,6 +285,8 @@ module.exports = {
 const registryModule = ({
   folder,
   registryUrl,
+  protocol,
+  username,
   password,
 }: ClientOptions): string => `const { readFileSync } = require('node:fs');
 const { Agent } = require('node:https');
@@ -248,11 +296,11 @@ const agent = new Agent({ ca: readFileSync(${JSON.stringify(`${folder}/ca.pem`)}
 
 module.exports = {
   // new SchemaRegistry(options) of @kafkajs/confluent-schema-registry
-  kafkajs: { host: url, auth: { username: '${USER}', password: ${JSON.stringify(password)} }, agent },
+  kafkajs: { host: url, auth: { username: ${JSON.stringify(username)}, password: ${JSON.stringify(password)} }${protocol === 'SASL_SSL' ? ', agent' : ''} },
   // new SchemaRegistryClient(options) of @confluentinc/schemaregistry
   confluent: {
     baseURLs: [url],
-    basicAuthCredentials: { credentialsSource: 'USER_INFO', userInfo: ${JSON.stringify(`${USER}:${password}`)} },
+    basicAuthCredentials: { credentialsSource: 'USER_INFO', userInfo: ${JSON.stringify(`${username}:${password}`)} },
     createAxiosDefaults: { httpsAgent: agent },
   },
 };

@@ -74,7 +74,12 @@ export const completeOptions = <Options extends StartOptions>(given: Options, in
 
 /** Logs the warnings, and changes nothing. Rejects with an error whose message is meant for the user. */
 export async function readStartPlan(given: StartOptions, input: StartInput): Promise<StartPlan> {
-  return { ...(await planNodes(completeOptions(given, input), input)), contents: input.contents };
+  const plan = await planNodes(completeOptions(given, input), input);
+  const { users = {} } = plan.secure?.signIn ?? {};
+  if (Object.keys(users).length === 0) return { ...plan, contents: input.contents };
+  const { contents = [] } = input;
+  contents.push({ users });
+  return { ...plan, contents };
 }
 
 /** Writes what the nodes need before they start: the keys of `--secure`, and the folder of `--brokers`. Throws as the planner does. */
@@ -120,7 +125,7 @@ async function planPreloaded(
 
 async function planNode(options: StartOptions, input: StartInput, fs: FileSystem): Promise<Planned> {
   const { container, logger, variables } = input;
-  const secure = await secureFolder(options);
+  const secure = await secureFolder(options, input);
   const ofSecurity = (secure ?? input.security)?.properties;
   const ofTest = options.mode === 'server' ? new Map() : testDefaults(options);
   const defaults = mergeProperties(ofTest, ofSecurity ?? new Map());

@@ -1,0 +1,247 @@
+/** What a cluster's clients can notice of it, in the terms of the property `cluster`. */
+import {
+  asValue,
+  describeCluster,
+  describeConfigs,
+  describeFeatures,
+  apiVersionsOf,
+  isKafkaError,
+} from '../../../client/index.ts';
+import type { Client, ConfigEntry, TopicDescription } from '../../../client/index.ts';
+import {
+  BrokerConfig,
+  brokerConfigs,
+  clusterProperties,
+  configSource,
+  IMITATED_RELEASE,
+  mergeProperties,
+  parseEndpoint,
+  splitList,
+  standaloneProperties,
+  topicSynonyms,
+  type Properties,
+  type TopicConfigName,
+} from '../../../config/index.ts';
+import { METADATA_VERSION } from '../../../metadata/index.ts';
+import { closestRelease, defaultsOf, readImitation } from '../../../server/index.ts';
+import { isDenied } from './settings.ts';
+
+export interface RulesSource {
+  readonly client: Client;
+  /** Those with which the client has signed in. */
+  readonly properties: Properties;
+  readonly note: (text: string) => void;
+}
+
+export interface ClusterRules {
+  readonly as: string;
+  /** Those that a start needs. */
+  readonly brokers: number;
+  readonly secure: boolean;
+  /** The configs that a client can notice, as far as they are known. */
+  readonly rules: Properties;
+  /** All configs that the cluster shows. */
+  readonly shown: Properties;
+}
+
+const MAX_BROKERS = 3;
+export const MECHANISMS = 'sasl.enabled.mechanisms';
+export const PROTOCOL = 'security.inter.broker.protocol';
+const GROUP_PROTOCOLS = 'group.coordinator.rebalance.protocols';
+const WITH_PASSWORD = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'];
+
+const anyOf = (...patterns: readonly RegExp[]): RegExp =>
+  new RegExp(`^(${patterns.map(({ source }) => source).join('|')})$`);
+
+const OF_REPLICAS = /.*\.replication\.factor|.*\.min\.isr|min\.insync\.replicas/;
+const IS_OF_REPLICAS = anyOf(OF_REPLICAS);
+
+/** The configs that decide what a client gets, or when. */
+const NOTICEABLE = anyOf(
+  OF_REPLICAS,
+  /(auto\.create\.topics|delete\.topic|unclean\.leader\.election|auto\.leader\.rebalance)\.enable|num\.partitions/,
+  /(message|fetch|socket\.request|offset\.metadata|telemetry)\.max\.bytes|compression\..*|replica\.lag\.time\.max\.ms/,
+  /max\.(connection|decompressed|incremental|request).*|connections?\..*|sasl\.server\.max\.receive\.size/,
+  /log\.(cleanup\.policy|retention\..*|message\.timestamp\..*|roll\.(ms|hours)|segment\.bytes)/,
+  /log\.cleaner\.(enable|delete\.retention\.ms|m..\.compaction\.lag\.ms|min\.cleanable\.ratio)/,
+  /group\.(?!coordinator\.).*|group\.coordinator\.rebalance\.protocols|offsets\.(retention|commit)\..*/,
+  /transaction\.(?!state\.).*|(transactional|producer)\.id\.expiration\..*|errors\.deadletterqueue\..*/,
+  /(controller\.)?quota\.window\..*|delegation\.token\.(expiry\.time|max\.lifetime)\.ms/,
+  /.*\.policy\.class\.name|(client\.quota\.callback|principal\.builder|replica\.selector)\.class/,
+);
+
+/** These name Java classes, racks or hosts of the source. */
+const OF_SOURCE = /\.class(\.name)?$|\.overrides$/;
+
+/** The configs of a start with this release and these brokers, where they are not Apache Kafka's defaults. */
+export function startDefaults(as: string | undefined, brokers: number | undefined): Properties {
+  const { settings } = readImitation(new Map([[IMITATED_RELEASE, as ?? '']]));
+  const ofNodes = brokers === undefined ? new Map() : clusterProperties(brokers);
+  return mergeProperties(standaloneProperties, ofNodes, defaultsOf(settings));
+}
+
+/** The value as DescribeConfigs shows it, or without `text` the default. */
+export function canonical(name: string, text: string | undefined): string | undefined {
+  const definition = brokerConfigs.get(name);
+  const parsed = text === undefined ? undefined : definition?.parse(text);
+  return parsed !== undefined && 'text' in parsed ? parsed.text : (text ?? definition?.defaultValue ?? undefined);
+}
+
+export async function readRules(source: RulesSource, topics: readonly TopicDescription[]): Promise<ClusterRules> {
+  const { client, note } = source;
+  const { brokers: all } = await describeCluster(client);
+  const running = all.filter(({ isFenced }) => !isFenced);
+  const [{ nodeId, port } = { nodeId: -1, port: -1 }] = running;
+  const { features } = await describeFeatures(client, nodeId);
+  const highest = features.find(({ name }) => name === METADATA_VERSION)?.max;
+  const { name: as, isExact } = await closestRelease(await apiVersionsOf(client, nodeId, {}), highest);
+  if (!isExact) note(`The cluster's APIs are not those of a release of Apache Kafka. The closest is ${as}.`);
+  const shown = await brokerConfigsOf(source, running, topics);
+  const listener = splitList(shown.get('advertised.listeners') || (shown.get('listeners') ?? ''))
+    .map((text) => parseEndpoint(text))
+    .find((each) => each?.port === port)?.name;
+  const valueOf = (name: string): string | undefined =>
+    shown.get(`listener.name.${listener?.toLowerCase()}.${name}`) ?? shown.get(name);
+
+  const rules = new Map<string, string>();
+  // Older releases have the configs of previews, with other defaults.
+  const hasPreview = (name: string): boolean =>
+    Number(as) < ({ consumer: 4, share: 4.1, streams: 4.2 }[/^(?:group\.)?(\w+)/.exec(name)?.[1] ?? ''] ?? 0) &&
+    !splitList(shown.get(GROUP_PROTOCOLS) ?? '').some((each) => name.startsWith(`group.${each}.`));
+  for (const { name, supported } of brokerConfigs.values()) {
+    const value = NOTICEABLE.test(name) && !hasPreview(name) ? valueOf(name) : undefined;
+    if (value === undefined) continue;
+    if (supported && !OF_SOURCE.test(name)) rules.set(name, canonical(name, value) ?? value);
+    else if (value !== '' && value !== canonical(name, undefined)) note(`Not copied: ${name}=${value}.`);
+  }
+  // Before Kafka 4, this config is the default of both limits.
+  const difference = shown.get('log.message.timestamp.difference.max.ms');
+  for (const name of ['before', 'after'].map((side) => `log.message.timestamp.${side}.max.ms`))
+    if (difference !== undefined && Number(rules.get(name) ?? Infinity) >= 2 ** 63) rules.set(name, difference);
+  // It refuses a batch only if a request can be larger than a segment.
+  if (
+    Number(rules.get('log.segment.bytes')) >=
+    Number(canonical('socket.request.max.bytes', rules.get('socket.request.max.bytes')))
+  )
+    rules.delete('log.segment.bytes');
+
+  for (const { name, level, max } of features) {
+    const protocol = { 'group.version': 'consumer', 'streams.version': 'streams' }[name];
+    const isUsual =
+      Number(as) >=
+      ({ 'group.version': 4, 'transaction.version': 4, 'share.version': 4.2, 'streams.version': 4.2 }[name] ??
+        Infinity);
+    if (!isUsual || level === max) continue;
+    const protocols = splitList(canonical(GROUP_PROTOCOLS, rules.get(GROUP_PROTOCOLS)) ?? '');
+    if (protocol !== undefined && level === 0)
+      rules.set(GROUP_PROTOCOLS, protocols.filter((each) => each !== protocol).join());
+    else note(`Not copied: the feature ${name} has the level ${level}, and ${max} in a start.`);
+  }
+
+  const ofReplicas = [...rules].filter(([name]) => IS_OF_REPLICAS.test(name));
+  const counts = [
+    ...ofReplicas.map(([, value]) => Number(value)),
+    ...topics.map(({ partitions }) => partitions[0]?.replicas.length ?? 1),
+  ];
+  const brokers = Math.min(
+    counts.reduce((most, each) => Math.max(most, each), 1),
+    all.length,
+    MAX_BROKERS,
+  );
+  // What the source's brokers can meet, the start's must meet too.
+  for (const [name, value] of ofReplicas)
+    if (Number(value) > brokers && Number(value) <= all.length) rules.set(name, String(brokers));
+  const secure = addSignIn(source, valueOf(MECHANISMS), rules);
+  const others = splitList(shown.get('listener.security.protocol.map') ?? '').filter((entry) => {
+    const [name, protocol] = entry.split(':');
+    return (
+      protocol !== 'PLAINTEXT' &&
+      splitList(shown.get('advertised.listeners') ?? '').some((each) => each.startsWith(`${name}://`))
+    );
+  });
+  if (!secure && others.some((entry) => !entry.startsWith(`${listener}:`)))
+    note(`Not copied: the listeners ${others.join(', ')}. To copy a way of signing in, connect through its listener.`);
+  return { as, brokers, secure, rules, shown };
+}
+
+/** Those of the first broker. Without the right to read them, a topic still shows those that it inherits. */
+async function brokerConfigsOf(
+  { client, note }: RulesSource,
+  brokers: readonly { readonly nodeId: number }[],
+  topics: readonly TopicDescription[],
+): Promise<Properties> {
+  const known = (configs: readonly ConfigEntry[] = []): [string, string][] =>
+    configs.flatMap(({ name, value }) => (value === null ? [] : [[name, value] as [string, string]]));
+  const resources = brokers.map(({ nodeId }) => ({ type: 'broker' as const, name: String(nodeId) }));
+  const described = await describeConfigs(client, resources).catch(asValue);
+  const error = isKafkaError(described) ? described : described.find((each) => each.error !== undefined)?.error;
+  if (error !== undefined && !isDenied(error)) throw error;
+  if (error === undefined && !isKafkaError(described)) {
+    const [first = new Map<string, string>(), ...others] = described.map(({ configs }) => new Map(known(configs)));
+    const differing = [...first].filter(
+      ([name, value]) => NOTICEABLE.test(name) && others.some((each) => each.get(name) !== value),
+    );
+    if (differing.length > 0)
+      note(
+        `The brokers differ in ${differing.map(([name]) => name).join(', ')}. Those of broker ${resources[0]?.name} count.`,
+      );
+    const hidden = (described[0]?.configs ?? []).filter(
+      ({ name, value }) => value === null && /^(super\.users|allow\.everyone\.)/.test(name),
+    );
+    if (hidden.length > 0 && first.get('authorizer.class.name'))
+      note(
+        `Unknown: ${hidden.map(({ name }) => name).join(' and ')}, which the brokers set but do not show. Add the value to cluster.config if clients rely on it.`,
+      );
+    const lacking = [
+      'auto.create.topics.enable',
+      'message.max.bytes',
+      'min.insync.replicas',
+      'group.max.session.timeout.ms',
+      'transaction.max.timeout.ms',
+    ].filter((name) => !first.has(name));
+    if (lacking.length > 0) note(`Unknown: ${lacking.join(', ')}, and any other config that the brokers do not show.`);
+    return first;
+  }
+  const ofTopics = await describeConfigs(
+    client,
+    topics.map(({ name }) => ({ type: 'topic' as const, name })),
+  );
+  const inherited = new Map(
+    known(
+      ofTopics.flatMap(({ configs }) => configs.filter((each) => each.configSource !== configSource.topic)),
+    ).flatMap(([name, value]) =>
+      [topicSynonyms[name as TopicConfigName] ?? []].flat().map((synonym) => [synonym as string, value] as const),
+    ),
+  );
+  // A topic shows these in milliseconds, also if they are the default in hours.
+  const { config: defaults } = BrokerConfig.from(standaloneProperties);
+  for (const name of ['log.retention.ms', 'log.roll.ms'] as const)
+    if (inherited.get(name) === String(defaults.get(name))) inherited.delete(name);
+  note(
+    `Unknown, because this user lacks DescribeConfigs on the cluster: whether topics are created automatically (auto.create.topics.enable) or can be deleted, their default partitions and replicas, ${
+      inherited.size > 0 ? '' : 'the limits on records, their retention, min.insync.replicas, '
+    }and the limits on groups, sessions, transactions, requests and connections.`,
+  );
+  return inherited;
+}
+
+/** Adds the configs for the listener that the client has used. Returns whether clients sign in there. */
+function addSignIn({ properties, note }: RulesSource, listed: string | undefined, rules: Map<string, string>): boolean {
+  const protocol = properties.get('security.protocol')?.toUpperCase() ?? 'PLAINTEXT';
+  const hasCertificate = properties.has('ssl.keystore.location') || properties.has('ssl.keystore.key');
+  const standIn = 'A start takes passwords in their place, for the same principals.';
+  if (hasCertificate && protocol.endsWith('SSL')) note(`Not copied: client certificates. ${standIn}`);
+  else if (protocol === 'SSL') note('Not copied: TLS without a sign-in. Clients of a start use PLAINTEXT.');
+  if (!protocol.startsWith('SASL_')) return protocol === 'SSL' && hasCertificate;
+  if (protocol === 'SASL_PLAINTEXT') rules.set(PROTOCOL, protocol);
+  const own = properties.get('sasl.mechanism')?.toUpperCase() ?? 'PLAIN';
+  const isKnown = splitList(listed ?? '').includes(own);
+  if (!isKnown) note(`Unknown: whether the cluster has other SASL mechanisms than ${own}.`);
+  const enabled = isKnown ? splitList(listed ?? '') : [own];
+  const { copied = [], others = [] } = Object.groupBy(enabled, (each) =>
+    WITH_PASSWORD.includes(each) ? 'copied' : 'others',
+  );
+  if (others.length > 0) note(`Not copied: the sign-in with ${others.join(' and ')}. ${standIn}`);
+  if (copied.length > 0) rules.set(MECHANISMS, copied.join());
+  return true;
+}

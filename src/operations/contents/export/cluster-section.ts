@@ -1,0 +1,43 @@
+/** The property `cluster` of an export. */
+import { BrokerConfig, IMITATED_RELEASE, mergeProperties } from '../../../config/index.ts';
+import { STANDARD_AUTHORIZER } from '../../../security/authorization/index.ts';
+import { CLUSTER_FLAGS, type ClusterFlagName } from '../../../start/settings/index.ts';
+import type { ClusterSettings } from '../../target/index.ts';
+import { canonical, startDefaults, type ClusterRules } from './cluster-rules.ts';
+
+/** @param hasAuthorizer also without ACLs, it refuses clients */
+export function clusterSection(
+  { as, brokers, secure, rules }: ClusterRules,
+  hasAuthorizer: boolean,
+  note: (text: string) => void,
+): ClusterSettings {
+  const defaults = startDefaults(as, brokers > 1 ? brokers : undefined);
+  const config = new Map([...rules].filter(([name, value]) => value !== canonical(name, defaults.get(name))));
+  const { problems } = BrokerConfig.from(mergeProperties(defaults, config, new Map([[IMITATED_RELEASE, as]])));
+  // The listeners are not known yet.
+  for (const { name, message } of problems.filter(({ name }) => !/listener|^security\./.test(name))) {
+    config.delete(name);
+    note(`Not copied, because a start would refuse it: ${message}.`);
+  }
+  if (hasAuthorizer && !secure) config.set('authorizer.class.name', STANDARD_AUTHORIZER);
+  const typed = (text: string): string | number | boolean =>
+    /^(true|false|-?(0|[1-9]\d{0,14}))$/.test(text) ? (JSON.parse(text) as number | boolean) : text;
+  return {
+    as,
+    ...(brokers > 1 && { brokers }),
+    strict: true,
+    ...(secure && { secure }),
+    ...(secure && hasAuthorizer && { acls: true }),
+    ...(config.size > 0 && { config: Object.fromEntries([...config].map(([name, text]) => [name, typed(text)])) }),
+  };
+}
+
+/** The settings of a replaced file that no cluster can tell: its ports and folders, and the service's user. */
+export function keptSettings(earlier: object, section: ClusterSettings | undefined): ClusterSettings {
+  const isKept = (name: string): boolean =>
+    name === 'user'
+      ? section?.secure === true
+      : name === 'schemaRegistry' ||
+        (Object.hasOwn(CLUSTER_FLAGS, name) && CLUSTER_FLAGS[name as ClusterFlagName].isPlace === true);
+  return Object.fromEntries(Object.entries(earlier).filter(([name]) => isKept(name)));
+}

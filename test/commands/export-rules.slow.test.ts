@@ -1,0 +1,132 @@
+/** The property `cluster` of an export, and the drift from it. compat-tests/tools/rules compares with Apache Kafka. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from '@jest/globals';
+import { Kafka, logLevel, type SASLOptions } from 'kafkajs';
+import { exportCommand } from '../../src/cli/contents/export-command.ts';
+import type { ClusterSettings } from '../../src/operations/target/index.ts';
+import { RELEASES } from '../../src/server/index.ts';
+import { startBroker, startCluster, type KafkaRelease, type TestBroker } from '../../src/test-kit/index.ts';
+import { apply } from '../support/apply.ts';
+import { onTerminal } from '../support/client-command.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'ottla-rules-'));
+const file = join(folder, 'ottla.json');
+afterAll(() => rmSync(folder, { recursive: true }));
+
+type Source = Pick<TestBroker, 'bootstrapServers' | 'schemaRegistryUrl'>;
+
+async function exported(source: Source, ...words: string[]): Promise<{ cluster?: ClusterSettings; err: string }> {
+  const env = { KAFKA_BOOTSTRAP_SERVERS: source.bootstrapServers, SCHEMA_REGISTRY_URL: source.schemaRegistryUrl };
+  const { code, err } = await onTerminal(
+    async (terminal) => void (await exportCommand(terminal).parseAsync([file, ...words], { from: 'user' })),
+    { env },
+  );
+  expect([code, err]).toEqual([0, err]);
+  return { ...(JSON.parse(readFileSync(file, 'utf8')) as object), err };
+}
+
+test.each(RELEASES)('a broker as %s on its defaults has no other rules', async (as) => {
+  await using source = await startBroker({ as: as as KafkaRelease, schemaRegistry: true });
+  const { cluster, err } = await exported(source);
+  expect([cluster, err]).toEqual([{ as, strict: true }, '']);
+});
+
+test('the rules are those that differ from a start with as many brokers, without disks and threads', async () => {
+  const config = {
+    'min.insync.replicas': 1,
+    'default.replication.factor': 4,
+    'message.max.bytes': 5000,
+    'num.io.threads': 2,
+    'log.flush.interval.messages': 1,
+    'log.segment.bytes': 500_000_000,
+    'transaction.two.phase.commit.enable': true,
+  };
+  await using source = await startCluster({ brokers: 4, config, schemaRegistry: true });
+  const { cluster, err } = await exported(source);
+  expect(cluster).toEqual({
+    as: '4.4',
+    brokers: 3,
+    strict: true,
+    config: { 'min.insync.replicas': 1, 'message.max.bytes': 5000 },
+  });
+  expect(err).toBe('Not copied: transaction.two.phase.commit.enable=true.\n');
+  await using copy = await startBroker({ files: [file] });
+  for (const each of [source, copy]) expect(await apply(each, [file])).toMatchObject({ code: 0 });
+});
+
+test('an export keeps the ports and folders of its file, and --no-cluster leaves out the rules', async () => {
+  await using source = await startBroker({ schemaRegistry: true });
+  const places = { port: 'auto', dataDir: 'kafka' };
+  writeFileSync(file, JSON.stringify({ cluster: { ...places, brokers: 2, config: { 'num.partitions': 9 } } }));
+  expect((await exported(source)).cluster).toEqual({ ...places, as: '4.4', strict: true });
+  expect((await exported(source, '--no-cluster')).cluster).toEqual(places);
+  rmSync(file);
+  expect((await exported(source, '--no-cluster')).cluster).toBeUndefined();
+});
+
+test('apply shows a drift, also from a default, and changes no broker config', async () => {
+  await using broker = await startBroker({ as: '4.2', config: { 'message.max.bytes': 5000, 'num.partitions': 2 } });
+  const config = { 'message.max.bytes': 6000 };
+  writeFileSync(file, JSON.stringify({ cluster: { as: '4.3', brokers: 3, strict: true, secure: true, config } }));
+  expect(await apply(broker, [file, '--execute'])).toMatchObject({ code: 0 });
+  const { code, out } = await apply(broker, [file]);
+  expect(code).toBe(4);
+  expect(out.split('\n')).toEqual(
+    expect.arrayContaining([
+      '~ cluster: the release is 4.2, and 4.3 by the file',
+      '~ cluster: the number of brokers is 1, and 3 by the file',
+      '~ cluster: secure is false, and true by the file',
+      '~ cluster: message.max.bytes is 5000, and 6000 by the file',
+      '~ cluster: num.partitions is 2, and 1 by the file',
+    ]),
+  );
+  writeFileSync(file, JSON.stringify({ cluster: { config: { 'num.partitions': 2 } } }));
+  expect(await apply(broker, [file])).toMatchObject({ code: 0 });
+});
+
+test('without the right to read the configs, an export says what is unknown, and has what the topics show', async () => {
+  await using source = await startBroker({
+    config: { 'message.max.bytes': 5000, 'auto.create.topics.enable': false },
+    schemaRegistry: true,
+    topics: ['orders', 'payroll'],
+    acls: [
+      { principal: 'ANONYMOUS', operations: ['Describe'], topic: '*' },
+      { principal: 'ANONYMOUS', operations: ['DescribeConfigs'], topic: 'orders' },
+    ],
+  });
+  const { cluster, err } = await exported(source);
+  expect(cluster).toEqual({ as: '4.4', strict: true, config: { 'message.max.bytes': 5000 } });
+  for (const unknown of ['auto.create.topics.enable', 'the ACLs', 'the quotas', 'the configs of payroll'])
+    expect(err).toMatch(new RegExp(`^Unknown.*${unknown}`, 'm'));
+  expect((await apply(source, [file])).out).not.toContain('has everything');
+});
+
+test.each([
+  ['SASL_SSL', 'SCRAM-SHA-256', 'CN=billing'],
+  ['SASL_PLAINTEXT', 'PLAIN', 'CN=billing'],
+])('with %s and %s, the user of the file meets its ACLs', async (protocol, mechanism, user) => {
+  const config = { 'security.inter.broker.protocol': protocol, 'sasl.enabled.mechanisms': mechanism };
+  await using broker = await startBroker({
+    cluster: { secure: true, user, config },
+    topics: ['orders', 'payroll'],
+    acls: [{ principal: user, operations: ['Write'], topic: 'orders' }],
+  });
+  const { hasTls, ca, ...sasl } = broker.security as NonNullable<TestBroker['security']>;
+  const kafka = new Kafka({
+    brokers: [...broker.addresses],
+    ssl: hasTls && { ca },
+    sasl: sasl as SASLOptions,
+    logLevel: logLevel.NOTHING,
+  });
+  const admin = kafka.admin();
+  expect([sasl.mechanism, await admin.listTopics().finally(() => admin.disconnect())]).toEqual([
+    mechanism.toLowerCase(),
+    ['orders'],
+  ]);
+});
+
+test('a user needs a sign-in', async () => {
+  await expect(startBroker({ cluster: { user: 'billing' } })).rejects.toThrow('needs the option security');
+});
