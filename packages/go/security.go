@@ -9,14 +9,16 @@ import (
 	"strings"
 )
 
-// Security has what clients need for a broker [WithSecurity]: TLS, and SASL with the mechanism PLAIN.
+// Security has what clients need for a broker [WithSecurity]: TLS and SASL.
 type Security struct {
 	Username string
 	Password string
-	// TLS trusts the certificate of the broker.
+	// TLS trusts the certificate of the broker. It is nil with security.inter.broker.protocol=SASL_PLAINTEXT.
 	TLS *tls.Config
 	// CAFile has the certificate to trust as PEM. The file exists until the broker stops.
 	CAFile string
+	// Mechanism is PLAIN, unless sasl.enabled.mechanisms leaves it out.
+	Mechanism string
 }
 
 // readSecurity reads the files that --secure has written.
@@ -37,5 +39,14 @@ func readSecurity(folder string) (*Security, error) {
 	}
 	trusted := x509.NewCertPool()
 	trusted.AppendCertsFromPEM(certificate)
-	return &Security{settings["sasl.username"], settings["sasl.password"], &tls.Config{RootCAs: trusted}, caFile}, nil
+	security := &Security{
+		Username:  settings["sasl.username"],
+		Password:  settings["sasl.password"],
+		CAFile:    caFile,
+		Mechanism: settings["sasl.mechanism"],
+	}
+	if settings["security.protocol"] == "SASL_SSL" {
+		security.TLS = &tls.Config{RootCAs: trusted}
+	}
+	return security, nil
 }

@@ -1,6 +1,7 @@
 /** Translates Kafka's configs into the plain values that lower modules take. */
 import { assert, type QuotaWindows } from '../base/index.ts';
 import {
+  configSource,
   consumerAssignors,
   groupConfig,
   readListeners,
@@ -88,6 +89,12 @@ export function logConfig(broker: BrokerConfig, overrides: Properties): LogConfi
     messageTimestampAfterMaxMs: topic.get('message.timestamp.after.max.ms'),
     minInSyncReplicas: topic.get('min.insync.replicas'),
   };
+}
+
+/** See `LogConfig`. The broker's own topics are exempt, so that the registry and the coordinators work with any number of brokers. */
+export function needsUncappedMinIsr(topic: string, broker: BrokerConfig): boolean {
+  const { release, isStrict } = readImitation(broker.layer(configSource.staticBroker)).settings;
+  return isStrict && Number(release) < 3.7 && !isInternalTopic(topic) && topic !== SCHEMAS_TOPIC;
 }
 
 /** Like `logConfig`, for a broker with remote storage. */

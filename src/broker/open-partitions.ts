@@ -9,7 +9,7 @@ import type { BrokerControls, Environment } from './broker.ts';
 import type { BrokerContext } from './context.ts';
 import { Coordinators } from './coordinators.ts';
 import { DirectoryAssignments } from './directory-assignments.ts';
-import { logConfig, tieredLogConfig, topicOverrides } from './effective-configs.ts';
+import { logConfig, needsUncappedMinIsr, tieredLogConfig, topicOverrides } from './effective-configs.ts';
 import { LOGGERS } from './loggers.ts';
 import { peersOf } from './peers.ts';
 import { followingSettings, replicationThrottles } from './replication-settings.ts';
@@ -87,7 +87,8 @@ export function openPartitions(
     maxMoves: config().get('num.replica.alter.log.dirs.threads'),
     logConfig: (topic, image) => {
       const overrides = topicOverrides(topic, image);
-      return hasRemoteStorage ? tieredLogConfig(topic, config(), overrides) : logConfig(config(), overrides);
+      const own = hasRemoteStorage ? tieredLogConfig(topic, config(), overrides) : logConfig(config(), overrides);
+      return needsUncappedMinIsr(topic, config()) ? { ...own, needsUncappedMinIsr: true } : own;
     },
     allowsUncleanElection: (topic, { configs }) =>
       topicConfig(config(), configs.of(ConfigResourceType.topic, topic)).get('unclean.leader.election.enable'),

@@ -237,7 +237,9 @@ export class PartitionLeader implements Replica {
    * fewer than `min.insync.replicas`.
    */
   appendForAll(...[records, origin, options]: Parameters<PartitionLeader['append']>): Appended | AppendRefused {
-    if (this.hasEnoughReplicas) return this.append(records, origin, options);
+    const { needsUncappedMinIsr, minInSyncReplicas } = this.#log.config;
+    const isTooSmall = needsUncappedMinIsr === true && (this.#replicas?.isr.length ?? 1) < minInSyncReplicas;
+    if (this.hasEnoughReplicas && !isTooSmall) return this.append(records, origin, options);
     return this.#counted({
       kind: 'refused',
       stage: 'log',

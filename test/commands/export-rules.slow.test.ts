@@ -82,8 +82,11 @@ test('apply shows a drift, also from a default, and changes no broker config', a
       '~ cluster: num.partitions is 2, and 1 by the file',
     ]),
   );
-  writeFileSync(file, JSON.stringify({ cluster: { config: { 'num.partitions': 2 } } }));
-  expect(await apply(broker, [file])).toMatchObject({ code: 0 });
+  writeFileSync(file, JSON.stringify({ cluster: { config: { 'num.partitions': 2, 'super.users': 'User:a' } } }));
+  expect(await apply(broker, [file])).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('does not show super.users'),
+  });
 });
 
 test('without the right to read the configs, an export says what is unknown, and has what the topics show', async () => {
@@ -125,6 +128,28 @@ test.each([
     mechanism.toLowerCase(),
     ['orders'],
   ]);
+});
+
+test.each([
+  ['3.6', true, 'NOT_ENOUGH_REPLICAS'],
+  ['3.6', false, 'stored'],
+  ['3.7', true, 'stored'],
+])('as %s with strict %s, a record for fewer replicas than min.insync.replicas is %s', async (as, strict, ending) => {
+  await using broker = await startBroker({
+    cluster: { as, strict, config: { 'min.insync.replicas': 2 } },
+    topics: ['orders'],
+  });
+  const producer = new Kafka({ brokers: [...broker.addresses], logLevel: logLevel.NOTHING }).producer({
+    retry: { retries: 0 },
+  });
+  await producer.connect();
+  const sending = producer.send({ topic: 'orders', messages: [{ value: 'tea' }] }).finally(() => producer.disconnect());
+  expect(
+    await sending.then(
+      () => 'stored',
+      (error: { cause?: { type?: string } }) => error.cause?.type,
+    ),
+  ).toBe(ending);
 });
 
 test('a user needs a sign-in', async () => {

@@ -40,11 +40,12 @@ const ottla = (cwd: string, line: string): Promise<{ stdout: string; stderr: str
 const classPath = await compiledJava([join(import.meta.dirname, 'Actions.java')]);
 const { python } = await confluentPython();
 
-/** Without times and offsets, and without a hint that Kafka 3.9 does not have. */
+/** Without times, offsets, the order of a hash set, and a hint that Kafka 3.9 does not have. */
 const comparable = (line: string): string =>
   line
     .replace(/\d{13}|offset \d+/g, 'N')
     .replace(/ or some brokers have .* cordoned/, '')
+    .replace(/(?<=mechanisms are \[).*(?=])/, (names) => names.split(', ').sort().join(', '))
     .trim();
 
 /** @param folder has client.properties and librdkafka.conf */
@@ -56,7 +57,7 @@ async function endingsAt(folder: string): Promise<Endings> {
   const all = Object.entries(clients).map(async ([client, { command, args }]) => {
     const actions = Object.values(ACTIONS).map((words) => words.replace('%', client));
     const { stdout } = await run(command, [...args, ...actions], { timeout: 180_000 });
-    const lines = [...stdout.matchAll(/^ended (.*)/gm)].map(([, line = '']) => comparable(line));
+    const lines = [...stdout.matchAll(/^ended (.*)/gm)].map(([, line = '']) => line);
     equal(lines.length, actions.length, stdout);
     return Object.keys(ACTIONS).map((name, at) => [`${client}, ${name}`, lines[at] ?? ''] as const);
   });
@@ -183,7 +184,9 @@ async function compare(seed: number): Promise<void> {
     match(endings['java, a topic without the right to write'] ?? '', /^TopicAuthorizationException/);
     writeFileSync(join(folder, 'ottla.yaml'), file);
     const ofOttla = await start(folder);
-    const differing = Object.keys(endings).filter((action) => ofOttla[action] !== endings[action]);
+    const differing = Object.keys(endings).filter(
+      (action) => comparable(ofOttla[action] ?? '') !== comparable(endings[action] ?? ''),
+    );
     for (const action of differing)
       console.log(`${action}\n  Apache Kafka: ${endings[action]}\n  Ottla: ${ofOttla[action]}`);
     deepEqual([differing, Object.keys(ofOttla)], [[], Object.keys(endings)]);

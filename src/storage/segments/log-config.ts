@@ -33,6 +33,8 @@ export interface LogConfig {
   readonly messageTimestampAfterMaxMs: number;
   /** The smallest number of in-sync replicas with which records are committed. */
   readonly minInSyncReplicas: number;
+  /** Whether acks=all needs that number even from a partition with fewer replicas, as before Apache Kafka 3.7. */
+  readonly needsUncappedMinIsr?: boolean;
   /** Set if old segments move to remote storage (KIP-405). */
   readonly tiering?: TieringConfig | undefined;
 }

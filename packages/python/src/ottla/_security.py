@@ -7,7 +7,7 @@ from pathlib import Path
 
 @dataclass(frozen=True)
 class Security:
-    """Clients use SASL_SSL with the mechanism PLAIN."""
+    """Clients use SASL_SSL with the mechanism PLAIN, unless configs change that: `client_config` has both."""
 
     username: str
     password: str = field(repr=False)

@@ -6,6 +6,7 @@ import { clusterOf, releaseText } from '../../../start/settings/index.ts';
 import type { Contents } from '../../target/index.ts';
 import {
   canonical,
+  IS_OF_REPLICAS,
   MECHANISMS,
   PROTOCOL,
   readRules,
@@ -17,54 +18,57 @@ import type { Difference } from './difference.ts';
 
 type Value = string | number | boolean | undefined;
 
-/** `uncompared` has the configs of the file that the cluster does not show. */
+/** The listener of `secure`. */
+const SIGN_IN = new Map([
+  [MECHANISMS, 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512'],
+  [PROTOCOL, 'SASL_SSL'],
+]);
+
+/** `uncompared` has the rules of the file that the cluster does not show. */
 export async function driftOf(
-  source: RulesSource,
+  source: Omit<RulesSource, 'note'>,
   all: readonly Contents[],
 ): Promise<{ readonly drift: Difference[]; readonly uncompared: string[] }> {
   const file = clusterOf(all);
   const [drift, uncompared] = [[] as Difference[], [] as string[]];
   if ((file.as ?? file.brokers ?? file.secure ?? file.acls ?? file.config) === undefined) return { drift, uncompared };
   const { client } = source;
-  const { as, secure, rules, shown } = await readRules(source, allSucceeded(await describeTopics(client)));
+  const topics = allSucceeded(await describeTopics(client));
+  const { as, secure, hasOtherSignIn, rules, shown } = await readRules({ ...source, note: () => {} }, topics);
   const compare = (name: string, actual: Value, wanted: Value): void => {
     if (wanted === undefined || actual === wanted) return;
-    drift.push({
-      resource: 'cluster',
-      kind: 'drift',
-      text: `${name} is ${String(actual)}, and ${String(wanted)} by the file`,
-    });
+    drift.push({ resource: 'cluster', kind: 'drift', text: `${name} is ${actual}, and ${wanted} by the file` });
   };
   const release = file.as === undefined ? undefined : releaseText(file.as);
   // Such a file, as an export writes it, also says that all other rules are the default.
   const isWhole = release !== undefined && file.strict === true;
+  const isReadable = shown.has('listeners');
   compare('the release', as, release);
   const { length: count } = (await describeCluster(client)).brokers;
   if (count < (file.brokers ?? 1)) compare('the number of brokers', count, file.brokers);
-  compare('secure', secure, file.secure ?? (isWhole ? false : undefined));
+  if (file.secure === true && hasOtherSignIn) uncompared.push('the sign-in');
+  else compare('secure', secure, file.secure ?? (isWhole ? false : undefined));
   const stated = propertiesOf(file.config ?? {});
   const hasAcls =
-    file.acls === true || stated.delete('authorizer.class.name') || all.some(({ acls }) => acls !== undefined);
+    stated.delete('authorizer.class.name') || file.acls === true || all.some(({ acls }) => acls !== undefined);
   if (hasAcls || isWhole)
     compare('the authorizer', (await aclsOf(client)) === 'disabled' ? 'off' : 'on', hasAcls ? 'on' : 'off');
-  const defaults = new Map([
-    ...startDefaults(release, file.brokers),
-    [MECHANISMS, 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512'],
-    [PROTOCOL, 'SASL_SSL'],
-  ]);
-  const actual = new Map([...shown, ...(secure ? [[PROTOCOL, 'SASL_SSL'] as const] : []), ...rules]);
-  for (const name of new Set([...stated.keys(), ...(isWhole ? rules.keys() : [])])) {
-    const [value, wanted = 'unset'] = [actual.get(name), canonical(name, stated.get(name) ?? defaults.get(name))];
-    const asSet = (text: string): string => splitList(text).sort().join();
-    if (value === undefined && (isSecretConfig(name) || !shown.has('listeners'))) uncompared.push(name);
-    else if (
-      brokerConfigs.get(name)?.type !== 'list' ||
-      name.endsWith('assignors') ||
-      asSet(value ?? '') !== asSet(wanted)
-    )
-      compare(name, value === undefined ? 'unset' : canonical(name, value), wanted);
+  const defaults = new Map([...startDefaults(release, file.brokers), ...SIGN_IN]);
+  for (const name of new Set([...stated.keys(), ...(isWhole && isReadable ? rules.keys() : [])])) {
+    if (SIGN_IN.has(name) && !(secure && file.secure === true)) continue;
+    const definition = brokerConfigs.get(name);
+    const value = rules.get(name) ?? SIGN_IN.get(name) ?? shown.get(name);
+    const wanted = canonical(name, stated.get(name) ?? defaults.get(name)) ?? 'unset';
+    // Only the order of assignors has a meaning.
+    const isSet = definition?.type === 'list' && !name.endsWith('assignors');
+    const fits = (text = 'unset'): boolean =>
+      isSet ? splitList(text).sort().join() === splitList(wanted).sort().join() : text === wanted;
+    const isHidden = definition === undefined || isSecretConfig(name) || !isReadable;
+    if (isHidden && (value === undefined || name === MECHANISMS)) uncompared.push(name);
+    // The rules have fewer replicas than a large cluster shows.
+    else if (!fits(value) && !(IS_OF_REPLICAS.test(name) && fits(shown.get(name))))
+      compare(name, value ?? 'unset', wanted);
   }
-  // An unknown rule may have drifted too.
-  if (isWhole && !shown.has('listeners')) uncompared.push('other rules');
+  if (isWhole && !isReadable) uncompared.push('its other rules');
   return { drift, uncompared };
 }

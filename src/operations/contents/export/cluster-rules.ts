@@ -38,6 +38,8 @@ export interface ClusterRules {
   /** Those that a start needs. */
   readonly brokers: number;
   readonly secure: boolean;
+  /** Whether the client has come through an open listener, and others are not open. */
+  readonly hasOtherSignIn: boolean;
   /** The configs that a client can notice, as far as they are known. */
   readonly rules: Properties;
   /** All configs that the cluster shows. */
@@ -54,7 +56,7 @@ const anyOf = (...patterns: readonly RegExp[]): RegExp =>
   new RegExp(`^(${patterns.map(({ source }) => source).join('|')})$`);
 
 const OF_REPLICAS = /.*\.replication\.factor|.*\.min\.isr|min\.insync\.replicas/;
-const IS_OF_REPLICAS = anyOf(OF_REPLICAS);
+export const IS_OF_REPLICAS = anyOf(OF_REPLICAS);
 
 /** The configs that decide what a client gets, or when. */
 const NOTICEABLE = anyOf(
@@ -159,9 +161,10 @@ export async function readRules(source: RulesSource, topics: readonly TopicDescr
       splitList(shown.get('advertised.listeners') ?? '').some((each) => each.startsWith(`${name}://`))
     );
   });
-  if (!secure && others.some((entry) => !entry.startsWith(`${listener}:`)))
+  const hasOtherSignIn = !secure && others.some((entry) => !entry.startsWith(`${listener}:`));
+  if (hasOtherSignIn)
     note(`Not copied: the listeners ${others.join(', ')}. To copy a way of signing in, connect through its listener.`);
-  return { as, brokers, secure, rules, shown };
+  return { as, brokers, secure, hasOtherSignIn, rules, shown };
 }
 
 /** Those of the first broker. Without the right to read them, a topic still shows those that it inherits. */

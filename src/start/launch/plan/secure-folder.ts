@@ -240,7 +240,7 @@ function clientFiles(
     'sasl.mechanism': mechanism,
     'sasl.username': username,
     'sasl.password': password,
-    ...(hasTls && { 'ssl.ca.location': ca }),
+    'ssl.ca.location': ca,
   };
   const account = `${username}:${password}`;
   const python = (name: string, config: object): string => `${name} = ${JSON.stringify(config, undefined, 4)}\n`;
