@@ -12,8 +12,8 @@ import {
   readRules,
   startDefaults,
   type RulesSource,
-} from '../export/cluster-rules.ts';
-import { aclsOf } from '../export/settings.ts';
+} from './cluster-rules.ts';
+import { readAcls } from './rights-differences.ts';
 import type { Difference } from './difference.ts';
 
 type Value = string | number | boolean | undefined;
@@ -52,7 +52,7 @@ export async function driftOf(
   const hasAcls =
     stated.delete('authorizer.class.name') || file.acls === true || all.some(({ acls }) => acls !== undefined);
   if (hasAcls || isWhole)
-    compare('the authorizer', (await aclsOf(client)) === 'disabled' ? 'off' : 'on', hasAcls ? 'on' : 'off');
+    compare('the authorizer', (await readAcls(client)) === 'disabled' ? 'off' : 'on', hasAcls ? 'on' : 'off');
   const defaults = new Map([...startDefaults(release, file.brokers), ...SIGN_IN]);
   for (const name of new Set([...stated.keys(), ...(isWhole && isReadable ? rules.keys() : [])])) {
     if (SIGN_IN.has(name) && !(secure && file.secure === true)) continue;

@@ -2,6 +2,7 @@ import { counted, shellWord, systemRandom } from '../../../base/index.ts';
 import {
   allSucceeded,
   alterQuotas,
+  asValue,
   createAcls,
   describeAcls,
   describeUsers,
@@ -10,6 +11,8 @@ import {
   SCRAM_MECHANISMS,
   setPasswords,
   unlimitedRightsWarning,
+  type Client,
+  type KafkaError,
 } from '../../../client/index.ts';
 import { aclKey, AclOperation, AclPattern, AclPermission, AclResource, type Acl } from '../../../metadata/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
@@ -93,6 +96,19 @@ function concernOf({ acls = [], users, topics }: Wanted): (acl: Acl) => boolean 
     principals.has(acl.principal) ||
     resources.has(resourceOf(acl)) ||
     (acl.resourceType === AclResource.Topic && coversTopic(acl));
+}
+
+const DENIED: readonly number[] = [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, ErrorCode.TOPIC_AUTHORIZATION_FAILED];
+
+export const isDenied = ({ code }: KafkaError): boolean => DENIED.includes(code);
+
+/** Only an authorizer denies a request. */
+export async function readAcls(client: Client): Promise<readonly Acl[] | 'disabled' | 'denied'> {
+  const acls = await describeAcls(client).catch(asValue);
+  if (!isKafkaError(acls)) return acls;
+  if (acls.code === ErrorCode.SECURITY_DISABLED) return 'disabled';
+  if (isDenied(acls)) return 'denied';
+  throw acls;
 }
 
 const NO_AUTHORIZER: Difference = {

@@ -3,7 +3,7 @@ import { BrokerConfig, IMITATED_RELEASE, mergeProperties } from '../../../config
 import { STANDARD_AUTHORIZER } from '../../../security/authorization/index.ts';
 import { CLUSTER_FLAGS, type ClusterFlagName } from '../../../start/settings/index.ts';
 import type { ClusterSettings } from '../../target/index.ts';
-import { canonical, startDefaults, type ClusterRules } from './cluster-rules.ts';
+import { canonical, startDefaults, type ClusterRules } from '../apply/cluster-rules.ts';
 
 /** @param hasAuthorizer also without ACLs, it refuses clients */
 export function clusterSection(

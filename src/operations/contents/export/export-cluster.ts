@@ -5,12 +5,13 @@ import { allSucceeded, describeTopics } from '../../../client/index.ts';
 import { topicSynonyms } from '../../../config/index.ts';
 import { SENT_BACK_TOPIC } from '../../admin/index.ts';
 import { documentsOf, MAX_YAML_BYTES } from '../files/contents-input.ts';
-import { readRules, type RulesSource } from './cluster-rules.ts';
+import { readRules, type RulesSource } from '../apply/cluster-rules.ts';
+import { readAcls } from '../apply/rights-differences.ts';
 import { clusterSection, keptSettings } from './cluster-section.ts';
 import { exportedRecords } from './records.ts';
 import { SchemaForms } from './schema-forms.ts';
 import { exportedSchemas, type SchemaSource } from './schemas.ts';
-import { aclsOf, exportedAcls, exportedQuotas, exportedTopics } from './settings.ts';
+import { exportedAcls, exportedQuotas, exportedTopics } from './settings.ts';
 
 export interface ExportOptions {
   readonly records?: number | undefined;
@@ -49,7 +50,7 @@ export async function exportCluster(source: SchemaSource & RulesSource, options:
     const [document] = await documentsOf(isJson ? '.json' : '.yaml', Buffer.from(textOf([[[[value]]]])));
     return (document?.value as unknown[][][][])[0]?.[0]?.[0]?.[0];
   };
-  const acls = await aclsOf(client);
+  const acls = await readAcls(client);
   if (acls === 'denied')
     note('Unknown, because this user lacks Describe on the cluster: the ACLs. A start from the file checks no rights.');
   const section = options.hasCluster

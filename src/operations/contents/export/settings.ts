@@ -3,12 +3,10 @@ import {
   allSucceeded,
   asValue,
   compareNames,
-  describeAcls,
   describeConfigs,
   describeQuotas,
   isKafkaError,
   type Client,
-  type KafkaError,
   type TopicDescription,
 } from '../../../client/index.ts';
 import { listed } from '../../../base/index.ts';
@@ -22,15 +20,10 @@ import {
   AclResource,
   type Acl,
 } from '../../../metadata/index.ts';
-import { ErrorCode } from '../../../wire/index.ts';
 import type { AclToCreate, DeclaredTopic, QuotaToSet } from '../../target/index.ts';
-import { aclText, nameOf } from '../apply/rights-differences.ts';
+import { aclText, isDenied, nameOf } from '../apply/rights-differences.ts';
 
 type Note = (text: string) => void;
-
-const DENIED: readonly number[] = [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, ErrorCode.TOPIC_AUTHORIZATION_FAILED];
-
-export const isDenied = ({ code }: KafkaError): boolean => DENIED.includes(code);
 
 /** So that two exports of one cluster are equal. */
 const sorted = <T>(all: readonly T[]): T[] =>
@@ -88,15 +81,6 @@ function resourceOf({ resourceType, resourceName, patternType }: Acl): Partial<A
     [AclResource.Cluster]: { cluster: true },
   };
   return byType[resourceType] && { ...byType[resourceType], ...(isPrefix && { prefixed: true }) };
-}
-
-/** Only an authorizer denies a request. */
-export async function aclsOf(client: Client): Promise<readonly Acl[] | 'disabled' | 'denied'> {
-  const acls = await describeAcls(client).catch(asValue);
-  if (!isKafkaError(acls)) return acls;
-  if (acls.code === ErrorCode.SECURITY_DISABLED) return 'disabled';
-  if (isDenied(acls)) return 'denied';
-  throw acls;
 }
 
 export function exportedAcls(acls: readonly Acl[], note: Note): AclToCreate[] {

@@ -24,7 +24,7 @@ import {
 } from '../../../config/index.ts';
 import { METADATA_VERSION } from '../../../metadata/index.ts';
 import { closestRelease, defaultsOf, readImitation } from '../../../server/index.ts';
-import { isDenied } from './settings.ts';
+import { isDenied } from './rights-differences.ts';
 
 export interface RulesSource {
   readonly client: Client;
@@ -105,40 +105,8 @@ export async function readRules(source: RulesSource, topics: readonly TopicDescr
   const valueOf = (name: string): string | undefined =>
     shown.get(`listener.name.${listener?.toLowerCase()}.${name}`) ?? shown.get(name);
 
-  const rules = new Map<string, string>();
-  // Older releases have the configs of previews, with other defaults.
-  const hasPreview = (name: string): boolean =>
-    Number(as) < ({ consumer: 4, share: 4.1, streams: 4.2 }[/^(?:group\.)?(\w+)/.exec(name)?.[1] ?? ''] ?? 0) &&
-    !splitList(shown.get(GROUP_PROTOCOLS) ?? '').some((each) => name.startsWith(`group.${each}.`));
-  for (const { name, supported } of brokerConfigs.values()) {
-    const value = NOTICEABLE.test(name) && !hasPreview(name) ? valueOf(name) : undefined;
-    if (value === undefined) continue;
-    if (supported && !OF_SOURCE.test(name)) rules.set(name, canonical(name, value) ?? value);
-    else if (value !== '' && value !== canonical(name, undefined)) note(`Not copied: ${name}=${value}.`);
-  }
-  // Before Kafka 4, this config is the default of both limits.
-  const difference = shown.get('log.message.timestamp.difference.max.ms');
-  for (const name of ['before', 'after'].map((side) => `log.message.timestamp.${side}.max.ms`))
-    if (difference !== undefined && Number(rules.get(name) ?? Infinity) >= 2 ** 63) rules.set(name, difference);
-  // It refuses a batch only if a request can be larger than a segment.
-  if (
-    Number(rules.get('log.segment.bytes')) >=
-    Number(canonical('socket.request.max.bytes', rules.get('socket.request.max.bytes')))
-  )
-    rules.delete('log.segment.bytes');
-
-  for (const { name, level, max } of features) {
-    const protocol = { 'group.version': 'consumer', 'streams.version': 'streams' }[name];
-    const isUsual =
-      Number(as) >=
-      ({ 'group.version': 4, 'transaction.version': 4, 'share.version': 4.2, 'streams.version': 4.2 }[name] ??
-        Infinity);
-    if (!isUsual || level === max) continue;
-    const protocols = splitList(canonical(GROUP_PROTOCOLS, rules.get(GROUP_PROTOCOLS)) ?? '');
-    if (protocol !== undefined && level === 0)
-      rules.set(GROUP_PROTOCOLS, protocols.filter((each) => each !== protocol).join());
-    else note(`Not copied: the feature ${name} has the level ${level}, and ${max} in a start.`);
-  }
+  const rules = noticeable(valueOf, as, note);
+  addFeatures(features, as, rules, note);
 
   const ofReplicas = [...rules].filter(([name]) => IS_OF_REPLICAS.test(name));
   const counts = [
@@ -165,6 +133,56 @@ export async function readRules(source: RulesSource, topics: readonly TopicDescr
   if (hasOtherSignIn)
     note(`Not copied: the listeners ${others.join(', ')}. To copy a way of signing in, connect through its listener.`);
   return { as, brokers, secure, hasOtherSignIn, rules, shown };
+}
+
+function noticeable(
+  valueOf: (name: string) => string | undefined,
+  as: string,
+  note: RulesSource['note'],
+): Map<string, string> {
+  const rules = new Map<string, string>();
+  // Older releases have the configs of previews, with other defaults.
+  const hasPreview = (name: string): boolean =>
+    Number(as) < ({ consumer: 4, share: 4.1, streams: 4.2 }[/^(?:group\.)?(\w+)/.exec(name)?.[1] ?? ''] ?? 0) &&
+    !splitList(valueOf(GROUP_PROTOCOLS) ?? '').some((each) => name.startsWith(`group.${each}.`));
+  for (const { name, supported } of brokerConfigs.values()) {
+    const value = NOTICEABLE.test(name) && !hasPreview(name) ? valueOf(name) : undefined;
+    if (value === undefined) continue;
+    if (supported && !OF_SOURCE.test(name)) rules.set(name, canonical(name, value) ?? value);
+    else if (value !== '' && value !== canonical(name, undefined)) note(`Not copied: ${name}=${value}.`);
+  }
+  // Before Kafka 4, this config is the default of both limits.
+  const difference = valueOf('log.message.timestamp.difference.max.ms');
+  for (const name of ['before', 'after'].map((side) => `log.message.timestamp.${side}.max.ms`))
+    if (difference !== undefined && Number(rules.get(name) ?? Infinity) >= 2 ** 63) rules.set(name, difference);
+  // It refuses a batch only if a request can be larger than a segment.
+  if (
+    Number(rules.get('log.segment.bytes')) >=
+    Number(canonical('socket.request.max.bytes', rules.get('socket.request.max.bytes')))
+  )
+    rules.delete('log.segment.bytes');
+  return rules;
+}
+
+/** An upgraded cluster keeps its features off until an operator enables them. A config has the same effect for two of them. */
+function addFeatures(
+  features: readonly { readonly name: string; readonly level: number; readonly max: number }[],
+  as: string,
+  rules: Map<string, string>,
+  note: RulesSource['note'],
+): void {
+  for (const { name, level, max } of features) {
+    const protocol = { 'group.version': 'consumer', 'streams.version': 'streams' }[name];
+    const isUsual =
+      Number(as) >=
+      ({ 'group.version': 4, 'transaction.version': 4, 'share.version': 4.2, 'streams.version': 4.2 }[name] ??
+        Infinity);
+    if (!isUsual || level === max) continue;
+    const protocols = splitList(canonical(GROUP_PROTOCOLS, rules.get(GROUP_PROTOCOLS)) ?? '');
+    if (protocol !== undefined && level === 0)
+      rules.set(GROUP_PROTOCOLS, protocols.filter((each) => each !== protocol).join());
+    else note(`Not copied: the feature ${name} has the level ${level}, and ${max} in a start.`);
+  }
 }
 
 /** Those of the first broker. Without the right to read them, a topic still shows those that it inherits. */
