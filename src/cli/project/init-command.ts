@@ -55,6 +55,6 @@ async function problemOf(file: string): Promise<string | undefined> {
   const options = resolveStart({ compose: [file], metrics: true, schemaRegistry: true }, 'start') as ComposeOptions;
   return readCompose(options, process.env).then(
     () => undefined,
-    (error: unknown) => (isUserError(error) ? messageOf(error) : Promise.reject(error)),
+    (error: Error) => (isUserError(error) ? messageOf(error) : Promise.reject(error)),
   );
 }

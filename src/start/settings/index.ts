@@ -1,5 +1,5 @@
 /** The options of a start, and how they become the configs and folders of one node. */
-export { CLUSTER_FLAGS, longFlag, MAX_BROKERS, type ClusterFlagName, type FlagKind } from './cluster-flags.ts';
+export { CLUSTER_FLAGS, MAX_BROKERS, type ClusterFlagName, type FlagKind } from './cluster-flags.ts';
 export { clusterOf, releaseText } from './cluster-settings.ts';
 export { defaultListeners } from './default-listeners.ts';
 export { hasOwnCluster, quorumToJoin, refuseDynamicQuorum } from './dynamic-quorum.ts';
@@ -31,7 +31,6 @@ export { resolveStart, type Caller } from './resolve-start.ts';
 export {
   DEFAULT_CONSOLE_PORT,
   DEFAULT_DATA_DIR,
-  DEFAULT_METRICS_PORT,
   DEFAULT_PORT,
   DEFAULT_REGISTRY_PORT,
   DEFAULT_SECURE_FOLDER,
