@@ -49,7 +49,8 @@ const CONNECTION_FLAGS = [
 ];
 const FILE_FLAG = /^--(.*-file|reader-config)$/;
 export const CHANGES = /^(--(create|alter|add|delete|remove)|create|alter-config)$/;
-const ADVICE = 'Put its topics, records and schemas into a file for --contents, and give the service a profile';
+const ADVICE =
+  'Put its topics, records and schemas into a file for --contents, and give the service a profile; `docker compose up` then needs --profile for it';
 
 export const skippedLines = ({ name }: Service, lines: readonly string[]): string[] =>
   lines.map((line) => `Not run: a line of ${name}: ${shortened(line)}`);
@@ -137,7 +138,12 @@ export async function runInitCommand(
     });
   }
 
-  const { status, skipped, refusal } = await runCommand(service, words, { run: answer, request, isRehearsal: false });
+  const {
+    status,
+    skipped,
+    refusal,
+    ending: last = '',
+  } = await runCommand(service, words, { run: answer, request, isRehearsal: false });
   if (refusal !== undefined) {
     const problem = `${refusedLine(refusal)}, so the later calls of Kafka's scripts are unknown`;
     refuse(`${service.name}:`, [problem, ...notes, ADVICE].join('. '));
@@ -161,8 +167,8 @@ export async function runInitCommand(
     ...(more > 0 ? [`… and ${more} more lines of ${service.name}`] : []),
   ];
   if (status === undefined || status === 0) return shown;
-  const ending =
-    status === 'endless' ? 'does not end' : `ended with code ${status}${lastFailure && `: ${lastFailure}`}`;
+  const cause = lastFailure || shortened(last);
+  const ending = status === 'endless' ? 'does not end' : `ended with code ${status}${cause && `: ${cause}`}`;
   if (isAwaited)
     refuse(
       `${service.name}:`,

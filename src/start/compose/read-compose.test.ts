@@ -437,7 +437,8 @@ describe('init commands', () => {
     ['if [ $$(uname) = 1 ]; then exit; fi', 'Not run: a line of init: uname'],
     ['until [ -f /flag ]; do sleep 1; done', 'Stopped: the command of init'],
     ['echo a | kcat -b kafka:9092 -t a -P', 'Not written: the records of kcat in init. Put its'],
-    ['exit 3', 'Failed: the command of init ended with code 3'],
+    ['exit 3', 'Failed: the command of init ended with code 3: its last call was kafka-topics'],
+    ['set -u; echo $$NOPE', 'ended with code 1: NOPE: unbound variable'],
   ])('name the line %s', async (line, expected) => {
     const services = { kafka: kafka(), init: init(`${CREATE} --bootstrap-server kafka:9092\n${line}`) };
     expect(await initialized(services)).toEqual({
@@ -541,6 +542,23 @@ describe('the start tells of', () => {
     const { others, report } = await read({ kafka: kafka() }, { files, options: { withServices: true } });
     expect(others).toMatchObject({ names: ['db'], files: [expect.any(String), expect.stringContaining(name)] });
     expect(report.lines.at(-1)).toMatch(/^Also read, as by docker compose: /);
+  });
+
+  test('no service that needs Kafka through one in another profile', async () => {
+    const init = { image: 'init', profiles: ['init'], depends_on: ['kafka'] };
+    const { others } = await read({ kafka: kafka(), init, shop: { image: 'shop', depends_on: ['init'] } });
+    expect(others.names).toEqual([]);
+  });
+
+  test('an image that gets the address from a shared env_file, with a warning', async () => {
+    const services = {
+      db: { image: 'postgres', env_file: 'dev.env' },
+      api: { image: 'corp/api', env_file: 'dev.env' },
+    };
+    const given = { files: { 'dev.env': 'BROKERS=kafka:9092' }, options: { withServices: true } };
+    expect((await read({ kafka: kafka(), ...services }, given)).warnings).toEqual([
+      expect.stringMatching(/^api: an env_file/),
+    ]);
   });
 
   test('only the services that are built as clients of the address in a shared env_file', async () => {

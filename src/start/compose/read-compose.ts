@@ -68,9 +68,17 @@ export async function readCompose(options: ComposeOptions, environment: Variable
     const cluster = readCluster(nodes, active.filter(isClient), taken, notes, { ...options, needsRegistry });
     return { ...cluster, members: membersOf(nodes, active), volumeFolder: volumeFolderOf(cluster.brokers, project) };
   });
-  const groups = groupServices(active, taken, controllers, commands);
+  const groups = groupServices(active, inactive, taken, controllers, commands);
   const { ofKafka, independent } = groups;
   for (const each of groups.init) for (const text of unsetNotes(each)) note(notes, each, text);
+  // Official images, such as those of databases, have no slash, and are no clients of Kafka without a command.
+  for (const each of withServices === true ? independent : [])
+    if (isClientOf(each, brokers) && (each.image.includes('/') || each.program.length > 0))
+      note(
+        notes,
+        each,
+        'an env_file of several services names the broker, which a container cannot reach; if this one needs Kafka, give it depends_on',
+      );
   for (const each of new Set([...ofKafka, ...groups.dependent])) checkKeys(each, notes);
   return {
     clusters: clusters as [(typeof clusters)[number], ...typeof clusters],

@@ -37,6 +37,7 @@ export function isActive({ profiles, replicas }: Service, variables: Variables):
 /** @param taken the names of the services that a cluster stands for */
 export function groupServices(
   active: readonly Service[],
+  inactive: readonly Service[],
   taken: ReadonlySet<string>,
   controllers: readonly BrokerNode[],
   commands: readonly InitCommand[],
@@ -47,10 +48,9 @@ export function groupServices(
   const rest = active.filter((each) => !taken.has(each.name) && !replaced.includes(each));
   const isInit = (service: Service): boolean => !isBroker(service) && commands.some((each) => each.service === service);
   const ofKafka = active.filter((each) => roleOf(each) !== 'other' || isInit(each));
-  const independent = independentOf(
-    ofKafka,
-    active.filter((each) => !ofKafka.includes(each)),
-  );
+  // A service can need Kafka through one whose profile is not active.
+  const others = [...active.filter((each) => !ofKafka.includes(each)), ...inactive];
+  const independent = independentOf(ofKafka, others).filter((each) => active.includes(each));
   const dependent = rest.filter((each) => (!isInit(each) || each.ports.length > 0) && !independent.includes(each));
   const unread = dependent.filter((each) => !isInit(each) && roleOf(each) === 'other' && isAboutKafka(each));
   return { ofKafka, init: rest.filter(isInit), replaced, independent, dependent, unread };

@@ -40,6 +40,8 @@ export interface Programs {
 export interface Outcome {
   /** `endless` if it was stopped at a limit. Undefined if an unknown result decides it. */
   readonly status: number | 'endless' | undefined;
+  /** The last error of the shell, or else the last call, in words. */
+  readonly ending?: string | undefined;
   /** The lines with a program that Ottla does not have. */
   readonly skipped: readonly string[];
   /** The line at which it was stopped, because its later changes of a cluster cannot be known. */

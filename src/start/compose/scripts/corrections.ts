@@ -7,6 +7,7 @@ export function correctWords(script: Script, file: string): void {
   for (const node of nodesOf(script)) {
     if (/^BASH_SOURCE(\[0\])?$/.test(node.parameter ?? ''))
       Object.assign(node, node.operation ? { parameter: '0' } : { type: 'SingleQuoted', value: file });
+    if (node.parameter === '!') Object.assign(node, { parameter: '__job' });
     if (node.type === 'Glob' && 'pattern' in node) node.pattern = String(node.pattern).replace(/(?<!\\)\[!/g, '[^');
     // `${a[@]+"${a[@]}"}` is `"${a[@]}"` for old releases of bash.
     const text = node.type === 'Word' && 'parts' in node ? textOf(node as Word) : '';
@@ -25,6 +26,16 @@ function withoutErrexit(pipeline: Pipeline): Pipeline {
   return alone({ type: 'If', clauses, elseBody: [statement(simple('__return', STATUS), NOTHING)], redirections: [] });
 }
 
+/** A job runs at once. Its failure does not end the script, and `wait` gets its status. */
+const asJob = (job: Statement): Statement =>
+  statement(
+    group(
+      statement(simple('__begin_job')),
+      statement(subshell(statement(simple('__restore_errexit')), job)),
+      statement(simple('__end_job')),
+    ),
+  );
+
 /** Gives `set -e` and subshells the extent that they have in bash. */
 export function correctStatements(script: Script): void {
   for (const node of nodesOf(script)) {
@@ -36,7 +47,7 @@ export function correctStatements(script: Script): void {
     const { pipelines, operators, background } = node as Statement;
     const [first, ...others] = pipelines.flatMap(({ commands }) => commands);
     for (const [at, pipeline] of pipelines.entries()) {
-      if (pipeline.commands.length > 1 || background)
+      if (pipeline.commands.length > 1)
         pipeline.commands = pipeline.commands.map((each) =>
           each.type === 'SimpleCommand' ? each : subshell(statement(each)),
         );
@@ -46,5 +57,6 @@ export function correctStatements(script: Script): void {
     // A loop whose last test has failed does not end a script with `set -e`.
     if (others.length === 0 && (first?.type === 'While' || first?.type === 'Until'))
       Object.assign(node, statement(...pipelines, NOTHING));
+    if (background) Object.assign(node, asJob({ ...(node as Statement), background: false }));
   }
 }

@@ -137,7 +137,9 @@ function formsOfDeclaration({ args }: Simple): string[] {
   const areKept =
     (parts.every(isPlain) || args.map(textOf).includes('-A')) &&
     nodesOf(parts).every((each) => isPlain(each) || isName(each));
-  return areKept ? [] : ['an expansion in the declaration of an array'];
+  return areKept
+    ? []
+    : ['an expansion in the declaration of an array; declare it first, and assign it in the next line'];
 }
 
 function formsOfNode(node: Node): string[] {

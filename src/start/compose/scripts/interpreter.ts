@@ -51,6 +51,10 @@ const PRELUDE = `__call() { local __status=$? __sites="\${__sites-} $1"; shift
   return; }
 __return() { return "$1"; }
 __without_errexit() { local __status=$?; set +e; return "$__status"; }
+__begin_job() { __options=$SHELLOPTS; set +e; }
+__restore_errexit() { case $__options in *errexit*) set -e ;; esac; }
+__end_job() { __jobs[\${__job:-0} + 1]=$?; __job=$((\${__job:-0} + 1)); __restore_errexit; }
+wait() { local __id __ended=0; for __id in "$@"; do __ended=\${__jobs[$__id]:-127}; done; return "$__ended"; }
 __exec() { __call "$@"; exit; }`;
 
 export const interpret = (service: Service, words: readonly string[], programs: Programs): Promise<Outcome> =>
@@ -73,6 +77,7 @@ class Container {
   /** Whether files that Ottla lacks are looked for, or only edited. */
   #ignoresFiles = false;
   #line = '';
+  #lastLine: string | undefined;
   #calls = 0;
   #sleeps = 0;
   #shells = 0;
@@ -89,8 +94,16 @@ class Container {
     const { environment, hostname, name } = this.#service;
     const env = { PATH, HOSTNAME: hostname ?? name, ...environment };
     this.#line = words.join(' ');
-    const { exitCode } = await this.#start(words, { cwd: workingFolderOf(this.#service), env, stdin: () => '' });
-    return { status: exitCode, ...this.#outcome, skipped: [...this.#skipped], scripts: [...this.#scripts] };
+    const { exitCode, stderr } = await this.#start(words, {
+      cwd: workingFolderOf(this.#service),
+      env,
+      stdin: () => '',
+    });
+    // An error of the shell itself, such as an unset variable, can come before the next call.
+    const ending =
+      /^bash: (.*)\n$/m.exec(stderr.slice(stderr.lastIndexOf('\n', stderr.length - 2) + 1))?.[1] ??
+      (this.#lastLine && `its last call was ${this.#lastLine}`);
+    return { status: exitCode, ending, ...this.#outcome, skipped: [...this.#skipped], scripts: [...this.#scripts] };
   }
 
   #stop(status: Outcome['status'], reason?: string, line = this.#stack.at(-1)?.line ?? this.#line): ExecResult {
@@ -295,6 +308,7 @@ class Container {
       (ids.match(/\d+/g) ?? []).flatMap((id) => withLoaders(this.#sites.all[Number(id)]));
     const enter = ({ env: variables }: ResolvedCommandContext, last = ''): void => {
       this.#stack = [...outer, ...sitesOf(variables.get('__sites')), ...sitesOf(last)];
+      this.#lastLine = this.#stack.at(-1)?.line ?? this.#lastLine;
       this.#isStrict = variables.get('SHELLOPTS')?.includes('errexit') === true;
     };
     const commands: Record<string, Run> = {

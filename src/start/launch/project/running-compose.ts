@@ -35,7 +35,10 @@ export async function runningCompose(options: StartOptions, testKit: TestKit): P
   const { service, folder } = record;
   const cluster = `the cluster that \`ottla start\` runs in ${folder}`;
   const refused = Object.keys(flags).filter((name) => !OF_COMMAND.test(name) && flags[name] !== service.inputs[name]);
-  const asked = await askedInputs(options, testKit);
+  // With that flag, the start has also read the override file.
+  const asRunning =
+    options.mode === 'compose' && '--with-services' in service.inputs ? { ...options, withServices: true } : options;
+  const asked = await askedInputs(asRunning, testKit);
   const names = Object.keys(asked).filter((name) => !(name in flags));
   // The names that only one side has follow from flags, unless the flags agree.
   const changed = differences(
