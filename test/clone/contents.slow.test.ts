@@ -54,8 +54,10 @@ test('a clone has the records at their offsets, the log start offset, configs, g
   const copy = await broker({ dataDir: clone.folder, config: AUTHORIZER, schemaRegistry: true });
   const after = commandsFor(copy.bootstrapServers, copy.schemaRegistryUrl);
   expect(await copy.records('orders')).toEqual(await source.records('orders'));
-  for (const line of ['topics', 'acls', 'quotas', 'schemas', 'groups'])
+  for (const line of ['topics', 'acls', 'quotas', 'schemas'])
     expect(await after.json(line)).toEqual(await before.json(line));
+  // Both also say that the ACL hides a topic.
+  expect(await after.run('groups --json')).toEqual(await before.run('groups --json'));
   expect((await after.run('groups describe kitchen')).out).toMatch(/orders +0 +6 +10 +4/);
   expect((await after.run('topics describe orders')).out).toMatch(
     /max.message.bytes +5000[^]*retention.ms +3600000000/,
