@@ -43,7 +43,7 @@ const { python } = await confluentPython();
 /** Without times, offsets, the order of a hash set, and a hint that Kafka 3.9 does not have. */
 const comparable = (line: string): string =>
   line
-    .replace(/\d{13}|offset \d+/g, 'N')
+    .replace(/-?\d{13,}|offset \d+/g, 'N')
     .replace(/ or some brokers have .* cordoned/, '')
     .replace(/(?<=mechanisms are \[).*(?=])/, (names) => names.split(', ').sort().join(', '))
     .trim();

@@ -242,6 +242,13 @@ function clientFiles(
     'sasl.password': password,
     'ssl.ca.location': ca,
   };
+  const trust = (prefix: string): string[][] =>
+    hasTls
+      ? [
+          [`${prefix}ssl.truststore.type`, 'PEM'],
+          [`${prefix}ssl.truststore.location`, ca],
+        ]
+      : [];
   const account = `${username}:${password}`;
   const python = (name: string, config: object): string => `${name} = ${JSON.stringify(config, undefined, 4)}\n`;
   return {
@@ -250,16 +257,14 @@ function clientFiles(
       ['security.protocol', protocol],
       ['sasl.mechanism', mechanism],
       ['sasl.jaas.config', login],
-      ['ssl.truststore.type', 'PEM'],
-      ['ssl.truststore.location', ca],
+      ...trust(''),
       ...(registryUrl === undefined
         ? []
         : [
             ['schema.registry.url', registryUrl],
             ['basic.auth.credentials.source', 'USER_INFO'],
             ['basic.auth.user.info', account],
-            ['schema.registry.ssl.truststore.type', 'PEM'],
-            ['schema.registry.ssl.truststore.location', ca],
+            ...trust('schema.registry.'),
           ]),
     ]),
     'librdkafka.conf': Object.entries(librdkafka)
