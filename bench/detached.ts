@@ -69,7 +69,7 @@ async function compareLoads(foreground: Started, detached: Started): Promise<voi
         figures.set(each, await run(each));
       rounds.push(figures);
     }
-    const cells = ['MB/s', 'broker cpu s/GB'].map((metric) => {
+    const cells = (['MB/s', 'broker cpu s/GB'] as const).map((metric) => {
       const ratios = rounds.map(
         (each) => (each.get(detached)?.[metric] ?? NaN) / (each.get(foreground)?.[metric] ?? NaN),
       );

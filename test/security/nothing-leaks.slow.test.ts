@@ -149,7 +149,7 @@ test('the table has every HTTP port', () => {
   const files = readdirSync(source, { recursive: true, encoding: 'utf8' })
     .filter((name) => /(?<!\.test)\.ts$/.test(name))
     .filter((name) => readFileSync(join(source, name), 'utf8').includes('new HttpListener('));
-  expect(files.map((name) => name.replaceAll('\\', '/')).sort()).toEqual(Object.keys(PORTS));
+  expect(files.map((name) => name.replaceAll('\\', '/')).sort()).toEqual(Object.keys(PORTS).sort());
 });
 
 (ownAddress === undefined ? describe.skip : describe)('another machine', () => {

@@ -55,6 +55,9 @@ async function problemOf(file: string): Promise<string | undefined> {
   const options = resolveStart({ compose: [file], metrics: true, schemaRegistry: true }, 'start') as ComposeOptions;
   return readCompose(options, process.env).then(
     () => undefined,
-    (error: Error) => (isUserError(error) ? messageOf(error) : Promise.reject(error)),
+    (error: unknown) => {
+      if (!isUserError(error)) throw error;
+      return messageOf(error);
+    },
   );
 }

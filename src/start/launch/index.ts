@@ -2,7 +2,7 @@
 export { clientVariables } from './ending/client-variables.ts';
 export { listenForBrowsers } from './ending/start-console.ts';
 export { DEFAULT_PROXY_PORT, listenForCallers, startProxy } from './ending/start-proxy.ts';
-export { hasContents, readStart, type Start } from './read-start.ts';
+export { hasContents, readStart, type Start } from './plan/read-start.ts';
 export { launch } from './launch.ts';
 export { serveRequests } from './on-request/serve-requests.ts';
 export { printOverrideFile } from './plan/compose-plan.ts';

@@ -8,7 +8,7 @@ import type { ReadyEvent } from './ending/ready-event.ts';
 import { readyOutput } from './ending/ready-message.ts';
 import { withKeptPorts } from './project/kept-ports.ts';
 import { serveDiagnosis } from './project/serve-diagnosis.ts';
-import type { Start } from './read-start.ts';
+import type { Start } from './plan/read-start.ts';
 import { prepareStart, readStartPlan, type StartPlan } from './plan/start-plan.ts';
 import { exitWith, isUserError, openLog, Stopping } from '../process/index.ts';
 import { filesOfContents } from './project/inputs.ts';

@@ -11,7 +11,7 @@ import {
 import { openEvidence, saveEvidence } from './ending/evidence.ts';
 import { readyMessage } from './ending/ready-message.ts';
 import { reportTurbulence } from './ending/report-turbulence.ts';
-import type { Start } from './read-start.ts';
+import type { Start } from './plan/read-start.ts';
 import { launch } from './launch.ts';
 import type { StartOptions } from '../settings/index.ts';
 import { exitWith, isUserError, isVerbose, Stopping, temporaryFolder, UserCommand } from '../process/index.ts';

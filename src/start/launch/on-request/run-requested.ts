@@ -1,7 +1,7 @@
 import { asError, systemClock, systemRandom } from '../../../base/index.ts';
 import { finishStart } from '../ending/finish-start.ts';
 import { readyOutput } from '../ending/ready-message.ts';
-import { readStart } from '../read-start.ts';
+import { readStart } from '../plan/read-start.ts';
 import type { StartFlags, StartOptions } from '../../settings/index.ts';
 import { errorLines, isUserError, openLog } from '../../process/index.ts';
 import { runControlled } from '../runners/controlled.ts';
@@ -54,7 +54,7 @@ export async function runRequested(requested: Requested): Promise<boolean> {
   if (given === undefined) return true;
   let isReady = false;
   try {
-    const { options, contents, ...start } = await readStart(given, 'start', testKit, false);
+    const { options, contents, ...start } = await readStart(given, 'start', testKit.readContents, false);
     if (!optionsCanShare(options)) return true;
     const { logger, forBroker } = openLog(options, {}, print);
     for (const warning of [...warnings, ...start.warnings]) logger.warn(warning);

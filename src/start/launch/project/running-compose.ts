@@ -11,7 +11,7 @@ import {
 } from '../../project/index.ts';
 import { UnusableConfigError } from '../../../broker/index.ts';
 import { printError } from '../../process/index.ts';
-import type { Start } from '../read-start.ts';
+import type { Start } from '../plan/read-start.ts';
 import { filesOfContents, flagInputs } from './inputs.ts';
 import { askedInputs } from './project-start.ts';
 

@@ -82,7 +82,7 @@ export type ReportFindings = (code: number, ofTests: readonly TestBrokerReport[]
 /** The modules `test-kit`, `observing`, `contents` and `kafka-scripts`, which are not in lower layers. Each function loads its code on the first call. */
 export interface TestKit {
   /** Those of `--contents` and `--topics`. Rejects with ContentsError. */
-  readContents(sources: readonly ContentsSource[]): Promise<Contents[]>;
+  readonly readContents: (sources: readonly ContentsSource[]) => Promise<Contents[]>;
   /** Runs all nodes in this process, with these contents, to which a reset returns. */
   startControlled(
     plan: ControlledPlan,

@@ -1,11 +1,16 @@
 /** Reads the files that a start names, and the file of its project. */
 import { dirname, relative, resolve } from 'node:path';
-import { realPath } from '../../base/index.ts';
-import type { Contents } from '../../operations/target/index.ts';
-import { refuse } from '../image/index.ts';
-import { projectFileOf } from '../project/index.ts';
-import { resolveStart, type Caller, type StartFlags, type StartOptions } from '../settings/index.ts';
-import type { TestKit } from './runners/running.ts';
+import { realPath } from '../../../base/index.ts';
+import type { Contents } from '../../../operations/target/index.ts';
+import { refuse } from '../../image/index.ts';
+import { projectFileOf } from '../../project/index.ts';
+import {
+  resolveStart,
+  type Caller,
+  type ContentsSource,
+  type StartFlags,
+  type StartOptions,
+} from '../../settings/index.ts';
 
 export interface Start {
   readonly options: StartOptions;
@@ -25,7 +30,7 @@ export const hasContents = (contents: Contents): boolean =>
 export async function readStart(
   given: StartFlags,
   caller: Exclude<Caller, 'kit'>,
-  testKit: Pick<TestKit, 'readContents'>,
+  readContents: (sources: readonly ContentsSource[]) => Promise<Contents[]>,
   readsProjectFile: boolean,
 ): Promise<Start> {
   if (given.detach === true) refuseStreams(given);
@@ -38,7 +43,7 @@ export async function readStart(
   const isNamed = projectPath === undefined || named.some((path) => realPath(resolve(path)) === realPath(projectPath));
   const paths = isNamed ? named : [relative('.', projectPath), ...named];
   const sources = topics === undefined ? paths : [...paths, { topics }];
-  const all = sources.length === 0 ? [] : await testKit.readContents(sources);
+  const all = sources.length === 0 ? [] : await readContents(sources);
   const contents = all.filter(hasContents);
   const warnings: string[] = [];
   const read = {
