@@ -71,6 +71,14 @@ describe('ottla.yaml', () => {
     await expect(broker.produce('a', 'x'.repeat(600))).rejects.toThrow(/MESSAGE_TOO_LARGE|larger/);
   });
 
+  test('loses its sign-in for a test that turns security off, as a hunt does', async () => {
+    const config = { 'security.inter.broker.protocol': 'SASL_PLAINTEXT', 'sasl.enabled.mechanisms': 'SCRAM-SHA-512' };
+    const project = withCluster({ secure: true, user: 'billing', config }, { topics: ['a'] });
+    await using broker = await startBroker({ files: [project.path('ottla.yaml')], security: false });
+    await send(broker.bootstrapServers, 'a', 'tea');
+    expect(await broker.records('a')).toHaveLength(1);
+  });
+
   test.each([
     ['host: 0.0.0.0', 'the flag --host, which a file cannot set'],
     ['withServices: true', 'the flag --with-services, which a file cannot set'],

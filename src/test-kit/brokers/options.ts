@@ -24,7 +24,7 @@ import {
 import { metricsConfigs } from '../../metrics/index.ts';
 import { registryConfigs } from '../../schemas/registry/index.ts';
 import { contentsProperties, readAllContents, usersOf } from '../../operations/contents/index.ts';
-import type { Contents, TestBrokerOptions, TestClusterOptions } from '../api/index.ts';
+import type { ClusterSettings, Contents, TestBrokerOptions, TestClusterOptions } from '../api/index.ts';
 import { secure } from '../nodes/security.ts';
 import type { KitSettings } from '../nodes/settings.ts';
 import { seedOf } from '../turbulence/turbulence.ts';
@@ -88,7 +88,7 @@ async function settingsOf(options: TestClusterOptions, schema: Schema, defaultBr
   const { files = [], logger = silentLogger, turbulence } = options;
   const stated = Object.entries(options).filter(([name]) => name in contentsProperties);
   const all = await readAllContents([...files, Object.fromEntries(stated)]);
-  const cluster = clusterOf(all);
+  const cluster = options.security === false ? withoutSignIn(clusterOf(all)) : clusterOf(all);
   const contents = all.filter(hasContents);
   const given = propertiesOf({ ...cluster.config, ...options.config });
   const { signIn, credentials } =
@@ -118,6 +118,11 @@ async function settingsOf(options: TestClusterOptions, schema: Schema, defaultBr
     warn(logger, `turbulence has the random seed ${turbulenceSeed}`);
   const proxy = (options.proxy ?? resolved.proxyPort !== undefined) ? ANY_LOCAL_PORT : undefined;
   return { settings: { ...plan, logger, security: credentials, turbulenceSeed, proxy }, contents: contents.splice(0) };
+}
+
+function withoutSignIn({ user: _, config = {}, ...cluster }: ClusterSettings): ClusterSettings {
+  const kept = Object.entries(config).filter(([name]) => !cluster.secure || !/^(sasl|ssl|security)\./.test(name));
+  return { ...cluster, config: Object.fromEntries(kept) };
 }
 
 /** Like the flags with which the packages for other languages start a broker. */
