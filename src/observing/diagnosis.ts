@@ -4,6 +4,7 @@ import type { Broker, NodeSettings } from '../broker/index.ts';
 import type { GroupEvent } from '../groups/index.ts';
 import type { Interceptor } from '../server/index.ts';
 import type { BrokerDiagnosis } from '../start/launch/index.ts';
+import type { Finding } from './api/index.ts';
 import { Observation } from './findings/observation.ts';
 import { Exchange } from './traffic/exchange.ts';
 import { GroupHistory } from './traffic/group-history.ts';
@@ -70,7 +71,31 @@ export function diagnosisOf(settings: NodeSettings, isAlone: boolean): BrokerDia
             logOf(nodeId, { topic: topic.name, partition })?.logEndOffset ?? 0,
           );
     },
-    findings: () => observation.findings(),
+    findings: async () => withOneGap(await observation.findings()),
     explain: async (group) => history.explain(group),
   };
+}
+
+/** Each restart leaves gaps about the clients that stay connected, and the advice for tests does not apply. */
+function withOneGap(findings: readonly Finding[]): Finding[] {
+  const { gaps = [], others = [] } = Object.groupBy(findings, ({ kind }) =>
+    kind === 'incomplete' ? 'gaps' : 'others',
+  );
+  const [first] = gaps;
+  if (first === undefined) return others;
+  const kinds = [...new Set(gaps.map(({ evidence }) => evidence.kind))].join(', ');
+  const message =
+    gaps.length === 1
+      ? first.message
+      : `Findings of these kinds may be missing: ${kinds}. For example: ${first.message}`;
+  return [
+    ...others,
+    {
+      ...first,
+      message,
+      fix: 'This is no mistake of a client. The checks see a client whole from its next start.',
+      evidence: { offsets: [], requests: [] },
+      count: 1,
+    },
+  ];
 }

@@ -1,7 +1,7 @@
 /** What clients have done, as the brokers saw it, and the findings that follow from it. */
 export type * from './api/index.ts';
 export type { Check, CheckContext, CheckFactory } from './findings/check.ts';
-export { describeFinding, describeFindings } from './findings/describing.ts';
+export { describeFinding, describeFindings, listFindings } from './findings/describing.ts';
 export { findingMethods, Findings, FindingsError, type Archive } from './findings/findings.ts';
 export { FIXES, type Fix } from './findings/fixes.ts';
 export { junitXml } from './findings/junit.ts';

@@ -113,7 +113,7 @@ describe('ottla start', () => {
       await sleep(100);
       other = await listening();
     }
-    const run = ottla(['start', '--host', 'localhost', '--port', '0', '--memory', '--no-metrics']);
+    const run = ottla(['start', '-c', 'listeners=PLAINTEXT://localhost:0', '--memory', '--no-metrics']);
     await ready(run);
     run.process.kill('SIGTERM');
     expect(await run.ended).toBe(0);

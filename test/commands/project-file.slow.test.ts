@@ -38,6 +38,13 @@ describe('ottla.yaml', () => {
 
     project.write('ottla.yaml', 'cluster:\n  brokers: many\n');
     expect(await project.output('restart', 1)).toMatch(/line 2: cluster.brokers must be[^]*still runs/);
+    project.write('ottla.yaml', 'topics: [{ name: new, config: { retention.ms: soon } }]');
+    expect(await project.output('restart', 1)).toMatch(/retention\.ms[^]*still runs/);
+    project.write('ottla.yaml', JSON.stringify({ cluster: { port: 'auto', config: { 'log.retention.hours': 1 } } }));
+    expect(await project.output('restart', 2)).toMatch(
+      /can delete records.* add --config log.retention.ms=3600000 once/,
+    );
+    await project.output('restart --config log.retention.ms=3600000');
     project.write('ottla.yaml', JSON.stringify({ cluster: { port: 'auto' } }));
     expect(urlsIn(await project.output('restart'))).toEqual(urlsIn(first));
     await send(bootstrapServers, 'ordres', 'coffee');
@@ -84,6 +91,7 @@ describe('ottla.yaml', () => {
     ['withServices: true', 'the flag --with-services, which a file cannot set'],
     ['data-dir: a', 'write dataDir'],
     ['dataDir: ../other', 'must be inside the folder of this file'],
+    ['dataDir: .git/hooks', 'must be inside the folder of this file'],
     ['dataDir: .', 'must be inside the folder of this file'],
     ['dataDir: link/new', 'must be inside the folder of this file'],
     ['remoteStorage: s3://bucket', 'must be inside the folder of this file'],
@@ -109,6 +117,37 @@ describe('ottla.yaml', () => {
     expect(await project.output('run -- true', 2)).toContain('with a port beyond loopback');
   });
 
+  test('cannot lead the data out of the project by a link', async () => {
+    const [project, other] = [withCluster({ port: 'auto' }), new TestProject()];
+    symlinkSync(other.folder, project.path('data'));
+    expect(await project.output('start', 2)).toContain('leads out of the project');
+  });
+
+  test('keeps the super user of a secure run, which gets no variable of the running broker', async () => {
+    const project = withCluster({ secure: true, acls: true, config: { 'super.users': 'User:ops' } });
+    await project.output(['run', '--', process.execPath, COMMAND, 'topics', 'create', 'a']);
+    const env = { OTTLA_PROJECT: 'localhost:1 /shop', KAFKA_SCHEMA_REGISTRY_URL: 'https://localhost:2' };
+    const print = ['--', process.execPath, '-p', 'process.env.KAFKA_SCHEMA_REGISTRY_URL'];
+    expect(await project.output(['run', '--no-project-file', ...print], 0, { env })).toMatch(/^undefined$/m);
+  });
+
+  test('keeps in an export what no cluster can tell, and the export names what it removes', async () => {
+    await using source = await startBroker({ topics: ['orders'], schemaRegistry: true });
+    const own = { users: { billing: '${PASSWORD:-a}' }, records: { orders: ['tea'] } };
+    const project = withCluster({ port: 'auto', config: { 'super.users': 'User:ops' } }, { topics: ['old'], ...own });
+    const env = { SCHEMA_REGISTRY_URL: source.schemaRegistryUrl ?? '' };
+    expect(await project.output(`export ottla.yaml -b ${source.bootstrapServers}`, 0, { env })).toContain(
+      'Removed from the file: topic old.',
+    );
+    expect(await readAllContents([project.path('ottla.yaml')], {})).toMatchObject([
+      {
+        cluster: { port: 'auto', config: { 'super.users': 'User:ops' } },
+        users: { billing: 'a' },
+        records: own.records,
+      },
+    ]);
+  });
+
   test('with a taken port fails, and names the owner and the setting', async () => {
     const owner = withCluster({ port: 'auto' });
     await owner.output('start -d');
@@ -122,7 +161,13 @@ test('init writes a file that names the compose file, and never replaces one', a
   const project = new TestProject({ 'compose.yaml': composeFile(await freePort()), 'init.sh': INIT_SCRIPT });
   expect(await project.output('init')).toContain('It starts the Kafka of compose.yaml');
   await project.output('start -d --console-port 0');
-  expect(await project.output(['run', '--', process.execPath, COMMAND, 'topics'])).toMatch(/keeps running[^]*orders/);
+  await project.output('topics create mine');
+  const ofRun = await project.output(['run', '--', process.execPath, COMMAND, 'topics']);
+  expect([/own on free ports[^]*\norders/.test(ofRun), ofRun.includes('mine')]).toEqual([true, false]);
+  project.write('ottla.yaml', 'cluster: { compose: compose.yaml, port: auto }');
+  const urls = urlsIn(await project.output('restart'));
+  expect(urlsIn(await project.output('restart'))).toEqual(urls);
+  expect(await project.output('topics')).toContain('mine');
   expect(await project.output('init', 1)).toContain('exists already');
 
   const withoutKafka = new TestProject({ 'compose.yaml': 'services: { db: { image: postgres } }' });

@@ -20,15 +20,12 @@ export function exportCommand(terminal: Terminal): Command {
   return defineOn(terminal)(command, exportToFile);
 }
 
-/** The property `cluster` of a file, as it is written there. */
-async function clusterIn(path: string, note: (text: string) => void): Promise<object> {
+/** As they are written there. */
+async function contentsIn(path: string, note: (text: string) => void): Promise<object> {
   if (diskFileSystem.info(path) === undefined) return {};
   try {
     const documents = await documentsOf(path, diskFileSystem.readFile(path));
-    return Object.assign(
-      {},
-      ...documents.map(({ value }) => (value as { cluster?: unknown } | null)?.cluster),
-    ) as object;
+    return Object.assign({}, ...documents.map(({ value }) => value)) as object;
   } catch (error) {
     note(`Nothing is kept of the earlier file: ${messageOf(error)}`);
     return {};
@@ -53,7 +50,7 @@ async function exportToFile(
     note: (text: string) => output.note(text),
   };
   const isJson = file === undefined ? output.isJson : !/\.ya?ml$/i.test(file);
-  const earlier = file === undefined ? {} : await clusterIn(resolve(terminal.cwd(), file), source.note);
+  const earlier = file === undefined ? {} : await contentsIn(resolve(terminal.cwd(), file), source.note);
   const { text, counts } = await exportCluster(source, { records, isJson, hasCluster, earlier });
   if (file === undefined) return void (await output.write(text));
   writeReport(resolve(terminal.cwd(), file), text);

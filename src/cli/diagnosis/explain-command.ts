@@ -1,7 +1,7 @@
 import { Command, Option } from 'commander';
 import { formatAddress } from '../../adapters/http/index.ts';
 import { sendLine } from '../../adapters/network/index.ts';
-import { describeFindings, withoutAllowed, type Finding, type FindingKind } from '../../observing/index.ts';
+import { listFindings, withoutAllowed, type Finding, type FindingKind } from '../../observing/index.ts';
 import { ownCluster, type DiagnosisEndpoint } from '../../start/project/index.ts';
 import { printError } from '../../start/process/index.ts';
 import { controlAddress, controlEndpoint, controlTokenOption } from '../start/control-options.ts';
@@ -76,7 +76,8 @@ async function askDetached({ port, token }: DiagnosisEndpoint, { group, allow = 
   if (error !== undefined) throw new Error(error);
   if (findings === undefined)
     return lines.join('\n') || `nothing has happened to group ${group} since the broker has started`;
-  return describeFindings(withoutAllowed(findings, allow as readonly FindingKind[]));
+  const shown = withoutAllowed(findings, allow as readonly FindingKind[]);
+  return shown.length === 0 ? 'no findings' : listFindings(shown);
 }
 
 async function printText(command: Command, operation: string, parameters: Question): Promise<void> {

@@ -1,13 +1,17 @@
 import { spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { Command } from 'commander';
-import { untilStopped, type Project, type ProjectRecord } from '../../start/project/index.ts';
+import { silentLogger } from '../../base/index.ts';
+import { printError } from '../../start/process/index.ts';
+import type { StartFlags } from '../../start/settings/index.ts';
+import { parseConfigs } from '../start/start-command.ts';
+import { projectFileOf, untilStopped, type Project, type ProjectRecord } from '../../start/project/index.ts';
 import { onProject } from './action.ts';
 
 export const restartCommand = (): Command =>
-  onProject(new Command('restart'), restart).description(
-    "start the project's broker again in the background, with its files as they are now; the data stays",
-  );
+  onProject(new Command('restart'), restart)
+    .description("start the project's broker again in the background, with its files as they are now; the data stays")
+    .option('-c, --config <name=value>', 'a broker config for this start only; may be repeated', parseConfigs);
 
 const ANEW = 'run `ottla stop`, and then `ottla start -d` with its flags';
 
@@ -22,7 +26,10 @@ function obstacleOf({ call, service, dataFolders, isDetached }: ProjectRecord, i
   return unset.length === 0 ? undefined : `the last start had ${unset.join(', ')}: set these variables, or ${ANEW}`;
 }
 
-async function restart(project: Project | undefined): Promise<number> {
+async function restart(
+  project: Project | undefined,
+  { config = new Map() }: Pick<StartFlags, 'config'>,
+): Promise<number> {
   const running = await project?.running();
   const record = running ?? project?.read();
   if (project === undefined || record === undefined)
@@ -30,16 +37,45 @@ async function restart(project: Project | undefined): Promise<number> {
   const obstacle = obstacleOf(record, running !== undefined);
   if (obstacle !== undefined) throw new Error(obstacle);
   const { words = [], folder = '' } = record.call ?? {};
+  const once = [...config].map((pair) => `--config-once=${pair.join('=')}`);
   const start = (...more: string[]): number =>
-    spawnSync(process.execPath, [...process.execArgv, ...process.argv.slice(1, 2), 'start', '-d', ...words, ...more], {
-      cwd: resolve(record.folder, folder),
-      stdio: 'inherit',
-    }).status ?? 1;
-  const status = running === undefined ? 0 : start('--check', '--log-level=error');
+    spawnSync(
+      process.execPath,
+      [...process.execArgv, ...process.argv.slice(1, 2), 'start', '-d', ...words, ...once, ...more],
+      {
+        cwd: resolve(record.folder, folder),
+        stdio: 'inherit',
+      },
+    ).status ?? 1;
+  const status =
+    running === undefined
+      ? 0
+      : start('--check', '--log-level=error') ||
+        (words.includes('--no-project-file') ? 0 : await tryContents(record.folder));
   if (status !== 0) {
     process.stderr.write('ottla: nothing was changed, and the broker still runs\n');
     return status;
   }
   await untilStopped(project, running);
-  return start();
+  const result = start();
+  if (result !== 0)
+    process.stderr.write(
+      'ottla: the broker is stopped, and its data is kept. Correct the cause, and run `ottla restart`\n',
+    );
+  return result;
+}
+
+/** Only a broker can tell whether it takes the configs of a topic, or a schema. Resolves to an exit code. */
+async function tryContents(folder: string): Promise<number> {
+  const file = projectFileOf(folder);
+  try {
+    if (file !== undefined)
+      await (
+        await (await import('../../test-kit/index.ts')).startBroker({ files: [file], logger: { ...silentLogger } })
+      ).stop();
+    return 0;
+  } catch (error) {
+    printError(error as Error, `${file}: `);
+    return 1;
+  }
 }

@@ -1,6 +1,5 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { diagnose } from '../../observing/index.ts';
-import { shellWord } from '../../base/index.ts';
 import {
   CLUSTER_FLAGS,
   MAX_BROKERS,
@@ -35,10 +34,7 @@ export const testKit: TestKit = {
   loadContents,
   runScript: async ({ access }, ...call) =>
     (await import('../../front-ends/kafka-scripts/index.ts')).runScriptOn(access, ...call),
-  async warnOfDifferences(target, contents, flags, logger) {
-    const command = ['ottla', 'apply', ...contents.files, ...flags, '--execute'].map(shellWord).join(' ');
-    await warnOfDifferences(target, contents, command, logger);
-  },
+  warnOfDifferences,
 };
 
 const PARSERS: Readonly<Partial<Record<FlagKind, (text: string, before: never) => unknown>>> = {
@@ -119,6 +115,7 @@ export function startCommand(): Command {
         .argParser((text, before: readonly number[] = []) => [...before, parsePort(text)])
         .hideHelp(),
     )
+    .addOption(new Option('--config-once <name=value>', 'for ottla restart').argParser(parseConfigs).hideHelp())
     .addOption(new Option('--ready-event', 'end the ready message with a line of JSON').hideHelp())
     .addOption(new Option('--ids-from-zero', 'with --brokers and --memory: the first node id is 0').hideHelp())
     .addOption(new Option('--default-as <release>', 'like --as, unless anything else names a release').hideHelp())
@@ -199,7 +196,8 @@ function flagsOf(command: Command): StartFlags {
   const control = controlEndpoint(command);
   const given = command.options.filter(
     (option) =>
-      option.long !== '--detach' && /^(cli|env)$/.test(command.getOptionValueSource(option.attributeName()) ?? ''),
+      !/^--(detach|config-once)$/.test(option.long ?? '') &&
+      /^(cli|env)$/.test(command.getOptionValueSource(option.attributeName()) ?? ''),
   );
   const givenFlags = new Map(
     given.map((option) => [option.long ?? '', command.getOptionValue(option.attributeName())]),

@@ -49,8 +49,9 @@ export async function readCompose(options: ComposeOptions, environment: Variable
   // With other files than `docker compose up` has, Compose would replace the developer's containers.
   const files = withServices === true && named.length === 1 ? usualFiles : named;
   const project = files.length === named.length ? ofNamed : readProject(files, environment);
-  const { active = [], inactive = [] } = Object.groupBy(await withTraces(project.services), (each) =>
-    isActive(each, project.variables) ? 'active' : 'inactive',
+  const { active = [], inactive = [] } = Object.groupBy(
+    await withTraces(options.port === 0 ? project.services.map(withFreePorts) : project.services),
+    (each) => (isActive(each, project.variables) ? 'active' : 'inactive'),
   );
   refuseIncomplete(active);
   const { brokers = [], controllers = [] } = Object.groupBy(readNodes(active, options, environment), ({ given }) =>
@@ -112,6 +113,11 @@ export async function readCompose(options: ComposeOptions, environment: Variable
     warnings: [...notes].map(([text, names]) => `${[...names].join(', ')}: ${text}`),
   };
 }
+
+const withFreePorts = (service: Service): Service => ({
+  ...service,
+  ports: service.ports.map((each) => ({ ...each, port: 0 })),
+});
 
 /** The services of the brokers and of their ZooKeeper. */
 const membersOf = (nodes: readonly BrokerNode[], services: readonly Service[]): Service[] =>

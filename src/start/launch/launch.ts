@@ -7,6 +7,7 @@ import { finishStart } from './ending/finish-start.ts';
 import type { ReadyEvent } from './ending/ready-event.ts';
 import { readyOutput } from './ending/ready-message.ts';
 import { withKeptPorts } from './project/kept-ports.ts';
+import { refuseShorterRetention } from './project/retention.ts';
 import { serveDiagnosis } from './project/serve-diagnosis.ts';
 import type { Start } from './plan/read-start.ts';
 import { prepareStart, readStartPlan, type StartPlan } from './plan/start-plan.ts';
@@ -65,6 +66,7 @@ export async function launch(
     const planned = await (options.mode === 'compose'
       ? readComposePlan(options, input)
       : readStartPlan(options, input));
+    await refuseShorterRetention(planned);
     if (options.check === true) return;
     const plan = await withKeptPorts(planned, logger);
     registration?.planned(dataFoldersOf(plan));

@@ -15,7 +15,7 @@ import type { Start } from './plan/read-start.ts';
 import { launch } from './launch.ts';
 import type { StartOptions } from '../settings/index.ts';
 import { exitWith, isUserError, isVerbose, Stopping, temporaryFolder, UserCommand } from '../process/index.ts';
-import { endFaults, runningCompose } from './project/running-compose.ts';
+import { endFaults, needsFreePorts, runningCompose } from './project/running-compose.ts';
 import type { TestKit } from './runners/running.ts';
 import { readTestBrokerReports, RUN_VARIABLE, type SurroundingRun } from './plan/test-brokers.ts';
 
@@ -41,13 +41,18 @@ async function run(start: Start, words: readonly string[], testKit: TestKit): Pr
     for (const name of Object.keys(inherited)) if (OF_APPLICATION.test(name)) Reflect.deleteProperty(process.env, name);
   // A run inside another one makes its own report.
   Reflect.deleteProperty(process.env, RUN_VARIABLE);
-  const service = await runningCompose(start);
+  const isOfFile = given.fromFile?.includes('compose') === true;
+  const service = isOfFile || given.port === 0 ? undefined : await runningCompose(start);
   if (service !== undefined)
     return new Stopping(silentLogger, true).follow(startCommand(words, given, inherited, service).command, (code) =>
       endFaults(service).then(() => code),
     );
   const { evidence } = given;
-  const options = { ...given, ...(evidence !== undefined && { copyLog: openEvidence(evidence) }) };
+  const options = {
+    ...given,
+    ...(isOfFile && (await needsFreePorts(given)) && { port: 0 as const }),
+    ...(evidence !== undefined && { copyLog: openEvidence(evidence) }),
+  };
   await launch({ ...start, options }, testKit, (plan, running, stopping, ready) => {
     // Standard output belongs to the command.
     if (isVerbose(options)) process.stderr.write(readyMessage(ready));
@@ -68,13 +73,15 @@ async function run(start: Start, words: readonly string[], testKit: TestKit): Pr
 /** Also returns the folder that gets the reports of the brokers which the command starts. */
 function startCommand(
   words: readonly string[],
-  { compose, clientVariables: setsVariables = true, as, strict, turbulence }: StartOptions,
+  { compose, port, clientVariables: setsVariables = true, as, strict, turbulence }: StartOptions,
   inherited: NodeJS.ProcessEnv,
   addresses: ClientAddresses & Listeners,
 ): { readonly command: UserCommand; readonly folder: string } {
   const ours = clientVariables(inherited, addresses);
   const { variables, warnings } =
-    compose === undefined ? { variables: ours, warnings: [] } : withOwnVariables(ours, inherited, addresses);
+    compose === undefined || port === 0
+      ? { variables: ours, warnings: [] }
+      : withOwnVariables(ours, inherited, addresses);
   for (const warning of warnings) process.stderr.write(`ottla: ${warning}\n`);
   const surrounding: SurroundingRun = { folder: temporaryFolder(), as, strict, turbulence };
   diskFileSystem.makeDirectory(surrounding.folder);

@@ -45,6 +45,8 @@ export interface ProjectService {
   readonly controlToken?: string | undefined;
   readonly metricsUrls?: readonly string[];
   readonly ports?: KeptPorts;
+  /** The topic configs by which the brokers delete records. */
+  readonly retention?: Readonly<Record<string, string>>;
   readonly diagnosis?: DiagnosisEndpoint | undefined;
   readonly secureFolder?: string | undefined;
   /** One listener of each broker. */

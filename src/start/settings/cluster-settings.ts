@@ -3,7 +3,7 @@ import { mergeProperties } from '../../config/index.ts';
 import { propertiesOf } from '../../input/index.ts';
 import type { ClusterSettings, Contents } from '../../operations/target/index.ts';
 import { CLUSTER_FLAGS, longFlag, type ClusterFlagName } from './cluster-flags.ts';
-import type { StartFlags } from './start-options.ts';
+import { SUPER_USER, type Caller, type StartFlags } from './start-options.ts';
 
 /** That of a later file takes precedence. */
 export function clusterOf(contents: readonly Contents[]): ClusterSettings {
@@ -21,12 +21,13 @@ const REPLACED_BY: Readonly<Partial<Record<ClusterFlagName, (flags: StartFlags) 
   dataDir: namesData,
   memory: namesData,
   from: ({ dataDir, compose }) => dataDir ?? compose,
-  port: ({ compose, config }) => compose ?? config?.get('listeners'),
+  port: ({ config }) => config?.get('listeners'),
   brokers: ({ compose }) => compose,
   secure: ({ compose }) => compose,
   acls: ({ compose }) => compose,
   user: ({ compose }) => compose,
-  compose: ({ port, brokers, controllers, from, secure }) => port ?? brokers ?? controllers ?? from ?? secure,
+  compose: ({ port, brokers, controllers, from, secure }) =>
+    (port || undefined) ?? brokers ?? controllers ?? from ?? secure,
   metrics: ({ metricsPort }) => metricsPort,
   metricsPort: ({ metrics }) => (metrics ? undefined : true),
   schemaRegistry: ({ schemaRegistryPort }) => schemaRegistryPort,
@@ -46,11 +47,19 @@ const ON_BY_DEFAULT: readonly string[] = ['metrics', 'schemaRegistry', 'console'
 function flagValue(name: ClusterFlagName, value: unknown, isForTests: boolean): unknown {
   const { kind, isPlace } = CLUSTER_FLAGS[name];
   if (kind === 'boolean' && value === ON_BY_DEFAULT.includes(name)) return undefined;
-  if (isPlace && isForTests) return { proxyPort: 0, remoteStorage: 'memory' }[name as string];
-  if (kind === 'configs') return propertiesOf(value as ClusterSettings['config']);
+  if (isPlace && isForTests && value !== 'auto') return { proxyPort: 0, remoteStorage: 'memory' }[name as string];
   if (kind === 'paths') return [value].flat();
   if (kind === 'release') return releaseText(value);
   return value === 'auto' ? 0 : value;
+}
+
+/** The super users of the team's cluster do not replace that of `secure`. */
+function configsOf({ config, secure }: ClusterSettings): Map<string, string> {
+  const configs = propertiesOf(config);
+  const superUsers = configs.get('super.users');
+  return secure === true && superUsers !== undefined
+    ? configs.set('super.users', `${superUsers};User:${SUPER_USER}`)
+    : configs;
 }
 
 /** YAML reads `4.0` as the number 4. */
@@ -64,14 +73,18 @@ interface Joined {
   readonly displaced: ClusterFlagName[];
 }
 
-export function withCluster(flags: StartFlags, cluster: ClusterSettings, isForTests: boolean): Joined {
+export function withCluster(flags: StartFlags, cluster: ClusterSettings, caller: Caller): Joined {
+  const isForTests = caller !== 'start';
   const values = new Map<ClusterFlagName, unknown>();
   const displaced: ClusterFlagName[] = [];
   for (const [name, stated] of Object.entries(cluster) as [ClusterFlagName, unknown][]) {
-    const value = stated === undefined ? undefined : flagValue(name, stated, isForTests);
+    const value =
+      stated === undefined ? undefined : name === 'config' ? configsOf(cluster) : flagValue(name, stated, isForTests);
     const isGiven = ON_BY_DEFAULT.includes(name) ? flags[name] === false : flags[name] !== undefined;
     if (value === undefined || (isGiven && name !== 'config')) continue;
-    if (REPLACED_BY[name]?.(flags) !== undefined) displaced.push(name);
+    const fitsCompose =
+      name === 'compose' ? caller !== 'kit' : name !== 'port' || value === 0 || flags.compose === undefined;
+    if (!fitsCompose || REPLACED_BY[name]?.(flags) !== undefined) displaced.push(name);
     else
       values.set(
         name,

@@ -27,7 +27,7 @@ export type { ContentsTarget, InitialContents, ScramUser, ScriptResult } from '.
 export { CONFIGS_OF_ONE_NODE } from './one-node-configs.ts';
 export { propertiesText } from './properties-text.ts';
 export { refuseRemoteStorage } from './remote-storage.ts';
-export { resolveStart, type Caller } from './resolve-start.ts';
+export { resolveStart } from './resolve-start.ts';
 export {
   DEFAULT_CONSOLE_PORT,
   DEFAULT_DATA_DIR,
@@ -38,6 +38,8 @@ export {
   MAX_TURBULENCE_SEED,
   proxyEndpointOf,
   wordsOf,
+  SUPER_USER,
+  type Caller,
   type ComposeOptions,
   type ConfigFlags,
   type ConsoleFlags,

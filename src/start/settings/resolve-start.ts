@@ -5,10 +5,14 @@ import { registryConfigs } from '../../schemas/registry/index.ts';
 import { isVerbose, temporaryFolder } from '../process/index.ts';
 import type { Contents } from '../../operations/target/index.ts';
 import { clusterOf, withCluster } from './cluster-settings.ts';
-import { LOCAL_CONTROL, wordsOf, type KitFlags, type StartFlags, type StartOptions } from './start-options.ts';
-
-/** `kit` is a test in this process. */
-export type Caller = 'start' | 'run' | 'kit';
+import {
+  LOCAL_CONTROL,
+  wordsOf,
+  type Caller,
+  type KitFlags,
+  type StartFlags,
+  type StartOptions,
+} from './start-options.ts';
 
 function refuse(name: string, problem: string): never {
   throw new UnusableConfigError([{ name, message: `${name} ${problem}` }]);
@@ -27,7 +31,7 @@ export function resolveStart(
 ): StartOptions {
   const cluster = clusterOf(contents);
   const isOfTest = caller === 'kit' || ofUser.startedBy !== undefined;
-  const { flags: given, taken, displaced } = withCluster(ofUser, cluster, isOfTest || caller === 'run');
+  const { flags: given, taken, displaced } = withCluster(ofUser, cluster, isOfTest ? 'kit' : caller);
   for (const name of displaced)
     warn(
       `cluster.${name} has no effect, because ${isOfTest && name === 'compose' ? 'only `ottla start` and `ottla run` start a compose file' : 'a flag takes its place'}`,
@@ -42,20 +46,25 @@ export function resolveStart(
   return withMode(
     {
       ...given,
+      ...(given.configOnce && { config: new Map([...(given.config ?? []), ...given.configOnce]) }),
       ...(addsRegistry && { schemaRegistry: true, schemaRegistryPort: 0 }),
       ...(given.startedBy !== undefined &&
         given.secure === true &&
         taken.includes('secure') && { secure: temporaryFolder() }),
     },
     caller,
-    { fromFile: taken, needsRegistry: hasSchemas || given.projectPath !== undefined },
+    {
+      fromFile: taken,
+      configsOfFlags: [...(ofUser.config?.keys() ?? []), ...(ofUser.configOnce?.keys() ?? [])],
+      needsRegistry: hasSchemas || given.projectPath !== undefined,
+    },
   );
 }
 
 function withMode(
   given: StartFlags,
   caller: Caller,
-  implied: Pick<StartOptions, 'fromFile' | 'needsRegistry'>,
+  implied: Pick<StartOptions, 'fromFile' | 'configsOfFlags' | 'needsRegistry'>,
 ): StartOptions {
   refuseLoneFlags(given);
   const { compose, withServices, build, controllers, brokerPort, ...flags } =
@@ -65,12 +74,22 @@ function withMode(
   if (compose !== undefined) {
     const { port, brokers, from, secure, acls, user, image, idsFromZero, writeProperties, ...others } = options;
     const hidden = { image, 'ids-from-zero': idsFromZero, 'write-properties': writeProperties };
-    for (const [name, value] of Object.entries({ port, brokers, controllers, from, secure, acls, user, ...hidden }))
+    for (const [name, value] of Object.entries({
+      port: port || undefined,
+      brokers,
+      controllers,
+      from,
+      secure,
+      acls,
+      user,
+      ...hidden,
+    }))
       if (value !== undefined) refuse('--compose', `cannot be used with --${name}`);
     // With both flags, the user has asked for a test broker.
     const isForTests = caller === 'run' || startedBy !== undefined || (control !== undefined && flags.memory === true);
     return {
       ...others,
+      ...(port === 0 && { port }),
       mode: 'compose',
       compose,
       withServices: withServices === true,

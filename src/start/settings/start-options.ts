@@ -12,6 +12,8 @@ export const DEFAULT_REGISTRY_PORT = 8081;
 /** The port of Confluent's Control Center. With 8080, the broker would take the port of many applications. */
 export const DEFAULT_CONSOLE_PORT = 9021;
 export const DEFAULT_SECURE_FOLDER = './ottla-security';
+/** The user of `--secure`. */
+export const SUPER_USER = 'admin';
 /** Fits the integers of the packages for other languages. */
 export const MAX_TURBULENCE_SEED = 2 ** 31 - 1;
 
@@ -106,6 +108,8 @@ interface CommonFlags extends ConfigFlags, ConsoleFlags, LogOptions {
   /** Whether the caller waits for the ready signal of this process, and then ends. */
   readonly detach?: true;
   readonly check?: boolean;
+  /** Configs that take precedence over `config`, and that `ottla restart` does not repeat. */
+  readonly configOnce?: Properties;
   /** The path of the project's file, which is the first of `contents` if it has any. */
   readonly projectPath?: string | undefined;
   /** The values of the flags that the user has set, by their long names. */
@@ -165,6 +169,9 @@ interface ComposeFlags {
   readonly build?: boolean;
 }
 
+/** `kit` is a test broker. */
+export type Caller = 'start' | 'run' | 'kit';
+
 /** In any combination. `resolveStart` checks it. */
 export type StartFlags = CommonFlags & NodeFlags & KitFlags & TestClusterFlags & ComposeFlags;
 
@@ -173,6 +180,8 @@ type Without<Flags> = { readonly [Name in keyof Flags]?: never };
 interface Resolved extends CommonFlags {
   /** Whether the start fails if the default port of the registry is taken, instead of going on without it. */
   readonly needsRegistry?: boolean;
+  /** The names of those configs that do not come from a contents file. */
+  readonly configsOfFlags?: readonly string[];
   /** The settings that come from a contents file. */
   readonly fromFile?: readonly (keyof StartFlags)[];
 }
@@ -188,8 +197,11 @@ interface TestOptions extends Resolved, NodeFlags, KitFlags, TestClusterFlags, W
 }
 
 /** The clusters of a compose file, which run in the test kit. */
-export interface ComposeOptions extends Resolved, KitFlags, ComposeFlags, Without<NodeFlags & TestClusterFlags> {
+export interface ComposeOptions
+  extends Resolved, KitFlags, ComposeFlags, Without<Omit<NodeFlags, 'port'> & TestClusterFlags> {
   readonly mode: 'compose';
+  /** Gives each service a free port instead of the published one. */
+  readonly port?: 0;
   readonly compose: readonly string[];
   /** Whether the records are a developer's, which no test may delete. */
   readonly keepsData: boolean;

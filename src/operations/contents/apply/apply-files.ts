@@ -1,5 +1,5 @@
 /** Compares a cluster with contents files, for `ottla apply` and for a start on an existing folder. */
-import { messageOf, type Logger } from '../../../base/index.ts';
+import { messageOf, shellWord, type Logger } from '../../../base/index.ts';
 import type { ContentsTarget } from '../../../start/settings/index.ts';
 import { readAllContents } from '../files/contents-input.ts';
 import { wantedBy, type Wanted } from '../files/wanted.ts';
@@ -26,12 +26,12 @@ export async function differencesOf(cluster: Cluster, wanted: Wanted, resetsPass
 /**
  * Names what a start has not changed, because it existed already.
  * `sources` are the contents of the files, if they are still in memory.
- * @param command the command line of `ottla apply` for these files and brokers
+ * @param flags those with which a command reaches these brokers
  */
 export function warnOfDifferences(
   running: ContentsTarget,
   { files, sources }: { readonly files: readonly string[]; readonly sources: readonly Contents[] },
-  command: string,
+  flags: readonly string[],
   logger: Logger,
 ): Promise<void> {
   const names = files.join(', ');
@@ -39,7 +39,12 @@ export function warnOfDifferences(
     const cluster = { client: target.client, registry: async () => registryOf(target), note: () => {} };
     const wanted = wantedBy(sources.length > 0 ? sources : await readAllContents(files));
     const differences = await differencesOf(cluster, wanted);
-    for (const each of differences) logger.warn(`the data differ from ${names}: ${lineOf(each)}`);
+    const commandOf = (...words: string[]): string => words.map(shellWord).join(' ');
+    for (const each of differences)
+      logger.warn(
+        `the data differ from ${names}: ${lineOf(each)}${each.endsWithCommand ? ` ${commandOf(...flags)}` : ''}`,
+      );
+    const command = commandOf('ottla', 'apply', ...files, ...flags, '--execute');
     if (differences.some(({ kind }) => kind === 'change')) logger.warn(`to apply ${names}, run: ${command}`);
   }).catch((error: unknown) => logger.warn(`whether the data differ from ${names} is unknown: ${messageOf(error)}`));
 }

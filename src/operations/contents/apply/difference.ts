@@ -18,6 +18,8 @@ export type Difference = {
   readonly resource: string;
   /** The change, or why there is none. */
   readonly text: string;
+  /** Whether the text ends with a command, which needs the flags of a connection. */
+  readonly endsWithCommand?: boolean;
 } & (
   | { readonly kind: 'change'; readonly apply: () => Promise<unknown> }
   /**

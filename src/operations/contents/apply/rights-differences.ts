@@ -77,7 +77,7 @@ function keptAcl(acl: Acl): Difference {
   ];
   const advice = flag === undefined ? '' : `; to delete it, run: ottla acls delete ${words.map(shellWord).join(' ')}`;
   const text = `keeps ${aclText(acl)}, which the file does not have${advice}`;
-  return { resource: `ACL of ${acl.principal}`, kind: 'kept', text };
+  return { resource: `ACL of ${acl.principal}`, kind: 'kept', text, endsWithCommand: flag !== undefined };
 }
 
 /** Teams share a cluster, so a file answers only for the ACLs of its principals and resources. */

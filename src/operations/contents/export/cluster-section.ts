@@ -1,7 +1,6 @@
 /** The property `cluster` of an export. */
 import { BrokerConfig, IMITATED_RELEASE, mergeProperties } from '../../../config/index.ts';
 import { STANDARD_AUTHORIZER } from '../../../security/authorization/index.ts';
-import { CLUSTER_FLAGS, type ClusterFlagName } from '../../../start/settings/index.ts';
 import type { ClusterSettings } from '../../target/index.ts';
 import { canonical, startDefaults, type ClusterRules } from '../apply/cluster-rules.ts';
 
@@ -30,14 +29,4 @@ export function clusterSection(
     ...(secure && hasAuthorizer && { acls: true }),
     ...(config.size > 0 && { config: Object.fromEntries([...config].map(([name, text]) => [name, typed(text)])) }),
   };
-}
-
-/** The settings of a replaced file that no cluster can tell: its ports and folders, and the service's user. */
-export function keptSettings(earlier: object, section: ClusterSettings | undefined): ClusterSettings {
-  const isKept = (name: string): boolean =>
-    name === 'user'
-      ? section?.secure === true
-      : name === 'schemaRegistry' ||
-        (Object.hasOwn(CLUSTER_FLAGS, name) && CLUSTER_FLAGS[name as ClusterFlagName].isPlace === true);
-  return Object.fromEntries(Object.entries(earlier).filter(([name]) => isKept(name)));
 }

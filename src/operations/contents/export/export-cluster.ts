@@ -5,9 +5,11 @@ import { allSucceeded, describeTopics } from '../../../client/index.ts';
 import { topicSynonyms } from '../../../config/index.ts';
 import { SENT_BACK_TOPIC } from '../../admin/index.ts';
 import { documentsOf, MAX_YAML_BYTES } from '../files/contents-input.ts';
+import type { Contents } from '../../target/index.ts';
 import { readRules, type RulesSource } from '../apply/cluster-rules.ts';
 import { readAcls } from '../apply/rights-differences.ts';
-import { clusterSection, keptSettings } from './cluster-section.ts';
+import { clusterSection } from './cluster-section.ts';
+import { keptParts, noteRemoved, withKeptSettings } from './replaced-file.ts';
 import { exportedRecords } from './records.ts';
 import { SchemaForms } from './schema-forms.ts';
 import { exportedSchemas, type SchemaSource } from './schemas.ts';
@@ -18,8 +20,8 @@ export interface ExportOptions {
   readonly isJson: boolean;
   /** Whether the file gets the rules of the cluster. */
   readonly hasCluster: boolean;
-  /** The property `cluster` of the file that is replaced. */
-  readonly earlier: object;
+  /** The file that is replaced, unchecked. */
+  readonly earlier: Contents;
 }
 
 export interface Exported {
@@ -53,10 +55,19 @@ export async function exportCluster(source: SchemaSource & RulesSource, options:
   const acls = await readAcls(client);
   if (acls === 'denied')
     note('Unknown, because this user lacks Describe on the cluster: the ACLs. A start from the file checks no rights.');
-  const section = options.hasCluster
-    ? clusterSection(await readRules(source, described), typeof acls !== 'string', note)
-    : undefined;
-  const cluster = { ...keptSettings(options.earlier, section), ...section };
+  const { earlier } = options;
+  const rules = options.hasCluster ? await readRules(source, described) : undefined;
+  if (
+    (acls === 'denied' && earlier.acls) ||
+    (rules?.shown.has('auto.create.topics.enable') === false && earlier.cluster?.config)
+  )
+    throw new Error(
+      'nothing was written, because the file has rules that this user may not read: export as another user, or to another file',
+    );
+  const cluster = withKeptSettings(
+    earlier.cluster ?? {},
+    rules && clusterSection(rules, typeof acls !== 'string', note),
+  );
   const settings = {
     cluster,
     topics: await exportedTopics(client, topics, note),
@@ -88,13 +99,14 @@ export async function exportCluster(source: SchemaSource & RulesSource, options:
   const filled = Object.entries(parts).filter(([name, part]) => name === 'topics' || Object.keys(part).length > 0);
   let text = '';
   try {
-    text = textOf(Object.fromEntries(filled));
+    text = textOf({ ...Object.fromEntries(filled), ...keptParts(earlier, options.records !== undefined) });
   } catch (error) {
     // Indentation can make the text longer than a string can be.
     if (Error.isError(error) && error.name === 'RangeError') checkSize(Infinity);
     throw error;
   }
   checkSize(Buffer.byteLength(text));
+  noteRemoved(earlier, parts, note);
   const counts = {
     topic: parts.topics.length,
     subject: Object.keys(parts.schemas).length,

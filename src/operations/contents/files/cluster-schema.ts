@@ -98,12 +98,18 @@ export function checkedCluster(
   const report = (path: readonly string[], text: string): void => onMistake({ path: ['cluster', ...path], text });
   const inFolder = (name: string, given: string): string => {
     const [root, path] = [realPath(resolve(folder)), resolve(folder, given)];
-    if (given.includes('://') || followed(path) === root || !isInside(followed(path), root))
+    if (
+      given.includes('://') ||
+      followed(path) === root ||
+      !isInside(followed(path), root) ||
+      isInside(followed(path), join(root, '.git'))
+    )
       report([name], `cluster.${name} must be inside the folder of this file; only a flag can name another place`);
     return path;
   };
   const { dataDir, from, compose, remoteStorage, as } = cluster;
-  const isSet = (name: keyof ClusterSettings): boolean => (cluster[name] ?? false) !== false;
+  const isSet = (name: keyof ClusterSettings): boolean =>
+    (cluster[name] ?? false) !== false && !['auto', 0].includes(cluster[name] as string);
   for (const [one, other] of CONFLICTS)
     if (isSet(one) && isSet(other)) report([other], `cluster has both ${one} and ${other}: remove one`);
   const config = propertiesOf(cluster.config ?? {});

@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { DEFAULT_SECURE_FOLDER } from '../../settings/index.ts';
 import { diskFileSystem, isLoopback } from '../../../base/index.ts';
-import type { ProjectService } from '../../project/index.ts';
+import { PROJECT_VARIABLE, type ProjectService } from '../../project/index.ts';
 import { formatAddress } from '../../../adapters/http/index.ts';
 import { readPropertiesFile, type Properties } from '../../../config/index.ts';
 import type { RunningBrokers } from '../runners/running.ts';
@@ -50,10 +50,16 @@ const REGISTRY = [
 const OF_OTHER_CLUSTERS =
   /^(OTTLA_(PROFILE|PROJECT|COMMAND_CONFIG|CONTROL_TOKEN|CLIENT_.+)|SPRING_KAFKA_\w+_BOOTSTRAP_?SERVERS)$/;
 
+/** What `ottla status --env` has printed for a secure broker. */
+const OF_SIGN_IN = /^(KAFKA|SPRING_KAFKA_PROPERTIES)_(SASL_|SSL_|SECURITY_PROTOCOL$|SCHEMA_REGISTRY_|BASIC_AUTH_)/;
+
 export function clientVariables(inherited: NodeJS.ProcessEnv, addresses: ClientAddresses): NodeJS.ProcessEnv {
+  const isOfProject = (name: string): boolean => PROJECT_VARIABLE in inherited && OF_SIGN_IN.test(name);
   const { bootstrapServers, registryUrl, proxyUrl, controlUrl, controlToken, secureFolder } = addresses;
   return {
-    ...Object.fromEntries(Object.entries(inherited).filter(([name]) => !OF_OTHER_CLUSTERS.test(name))),
+    ...Object.fromEntries(
+      Object.entries(inherited).filter(([name]) => !OF_OTHER_CLUSTERS.test(name) && !isOfProject(name)),
+    ),
     ...(secureFolder !== undefined && securityVariables(secureFolder)),
     ...Object.fromEntries(BOOTSTRAP.map((name) => [name, bootstrapServers])),
     // Without a registry, the command must not get that of another cluster.
@@ -83,7 +89,8 @@ export function withOwnVariables(
 ): { readonly variables: NodeJS.ProcessEnv; readonly warnings: string[] } {
   const isOfBrokers = (name: string): boolean =>
     BOOTSTRAP.includes(name) || /^SPRING_KAFKA_\w+_BOOTSTRAP_?SERVERS$/.test(name);
-  const own = Object.entries(inherited).filter(
+  // Those of `ottla status --env` lead to a developer's broker.
+  const own = Object.entries(PROJECT_VARIABLE in inherited ? {} : inherited).filter(
     ([name, value]) => value && (isOfBrokers(name) || REGISTRY.includes(name) || name.startsWith('OTTLA_CLIENT_')),
   );
   const warnings = own.flatMap(([name, value = '']) => {

@@ -10,7 +10,7 @@ import { UNFINISHED_CONTENTS, unfinishedContentsWarning } from '../../../storage
 import { followController, writeImageState } from '../../image/index.ts';
 import { warnOfLowerMinIsr } from '../runners/cluster-controller.ts';
 import type { Supervisor } from '../runners/supervisor.ts';
-import { DEFAULT_SECURE_FOLDER, proxyEndpointOf, type InitialContents } from '../../settings/index.ts';
+import { DEFAULT_SECURE_FOLDER, proxyEndpointOf, SUPER_USER, type InitialContents } from '../../settings/index.ts';
 import type { Host, Running, RunningBrokers } from '../runners/running.ts';
 import type { StartPlan } from '../plan/start-plan.ts';
 import { foldersOnDisk } from '../plan/plan.ts';
@@ -133,7 +133,7 @@ async function compareContents(
   running: RunningBrokers,
   { testKit, logger }: Host,
 ): Promise<void> {
-  const { contents = [], secure } = plan.options;
+  const { contents = [], secure, user = SUPER_USER } = plan.options;
   const isNew = plan.isInMemory ? plan.isPreloaded !== true : plan.newFolders.length === plan.folders.length;
   // The init scripts of a compose file come first, and may create a topic or subject of the contents in another way.
   if (contents.length === 0 || (isNew && plan.compose === undefined)) return;
@@ -141,7 +141,12 @@ async function compareContents(
   const flags = [
     ...['-b', bootstrapServers],
     ...(registryUrl === undefined ? [] : ['--schema-registry', registryUrl]),
-    ...(isSecured ? ['-F', `${typeof secure === 'string' ? secure : DEFAULT_SECURE_FOLDER}/client.properties`] : []),
+    ...(isSecured
+      ? [
+          '-F',
+          `${typeof secure === 'string' ? secure : DEFAULT_SECURE_FOLDER}/${user === SUPER_USER ? 'client' : 'admin'}.properties`,
+        ]
+      : []),
   ];
   await testKit.warnOfDifferences(await running.contentsTarget(), { files: contents, sources }, flags, logger);
 }

@@ -91,6 +91,7 @@ function optionsOf(cluster: ComposeCluster, flags: ComposeOptions, folders: read
     metricsPort,
     schemaRegistryPort = cluster.registryPort,
     properties: _,
+    port: __,
     ...others
   } = flags;
   const { proxyPort = cluster.proxyPort, proxyOrigin = cluster.proxyOrigins } = flags;

@@ -1,10 +1,13 @@
 /** Reads the files that a start names, and the file of its project. */
 import { dirname, relative, resolve } from 'node:path';
-import { realPath } from '../../../base/index.ts';
+import { isInside, realPath } from '../../../base/index.ts';
 import type { Contents } from '../../../operations/target/index.ts';
 import { refuse } from '../../image/index.ts';
-import { projectFileOf } from '../../project/index.ts';
+import { PROJECT_FILE, projectFileOf } from '../../project/index.ts';
 import {
+  DEFAULT_DATA_DIR,
+  DEFAULT_SECURE_FOLDER,
+  isAccessible,
   resolveStart,
   type Caller,
   type ContentsSource,
@@ -45,7 +48,11 @@ export async function readStart(
   const sources = topics === undefined ? paths : [...paths, { topics }];
   const all = sources.length === 0 ? [] : await readContents(sources);
   const contents = all.filter(hasContents);
-  const warnings: string[] = [];
+  const warnings =
+    found === undefined && given.startedBy === undefined && readsProjectFile && isAccessible('ottla.yml')
+      ? [`ottla.yml is not read: name it ${PROJECT_FILE}`]
+      : [];
+  if (projectPath !== undefined && caller === 'start') refuseLinks(flags);
   const read = {
     ...others,
     projectPath,
@@ -53,6 +60,17 @@ export async function readStart(
     ...(paths.length > 0 && contents.length > 0 && { contents: paths }),
   };
   return { options: resolveStart(read, caller, all, (text) => warnings.push(text)), contents, warnings };
+}
+
+/** A clone can have a link in the place of a default folder. */
+function refuseLinks({ dataDir, memory, secure }: StartFlags): void {
+  const forData = (dataDir ?? memory) === undefined ? [DEFAULT_DATA_DIR, 'ottla-volumes'] : [];
+  for (const path of [...forData, ...(typeof secure === 'string' ? [] : [DEFAULT_SECURE_FOLDER])])
+    if (!isInside(realPath(resolve(path)), realPath('.')))
+      refuse(
+        path,
+        `leads out of the project: to use that folder, name it with ${path === DEFAULT_SECURE_FOLDER ? '--secure' : '--data-dir'}`,
+      );
 }
 
 function refuseStreams(flags: StartFlags): void {

@@ -14,13 +14,13 @@ import {
   DEFAULT_SECURE_FOLDER,
   gatherConfigs,
   propertiesText,
+  SUPER_USER,
   wordsOf,
   type StartOptions,
 } from '../../settings/index.ts';
 import type { PlanInput } from './plan-input.ts';
 import { PLAIN_USERS, signInOf, type SignIn, type SignInWishes } from './sign-in.ts';
 
-const USER = 'admin';
 const BROKER_FILE = 'broker.properties';
 const FILES = [
   BROKER_FILE,
@@ -53,7 +53,7 @@ export interface SecureFolder {
 
 const WITH_ACLS = [
   ['authorizer.class.name', STANDARD_AUTHORIZER],
-  ['super.users', `User:${USER}`],
+  ['super.users', `User:${SUPER_USER}`],
 ] as const;
 
 /** Undefined without `--secure`. Rejects with UnusableConfigError. */
@@ -131,9 +131,9 @@ export async function readSecureFolder(
       name.startsWith('user_') ? [[name.slice(5), text] as const] : [],
     ),
   );
-  const password = plainUsers[USER];
+  const password = plainUsers[SUPER_USER];
   const signIn =
-    password === undefined ? undefined : signInOf(properties, { username: USER, password }, plainUsers, wishes);
+    password === undefined ? undefined : signInOf(properties, { username: SUPER_USER, password }, plainUsers, wishes);
   return {
     path: folder,
     properties: signIn?.properties ?? properties,
@@ -150,7 +150,7 @@ export async function readSecureFolder(
     describe: (bootstrapServers, registryUrl, clients = 'Clients') => {
       if (signIn === undefined) return `${clients} need TLS and a password`;
       const options = { folder, bootstrapServers, registryUrl, ...signIn };
-      const isAdmin = signIn.username === USER;
+      const isAdmin = signIn.username === SUPER_USER;
       const hasTls = signIn.protocol === 'SASL_SSL';
       writePrivateFiles(folder, {
         ...clientFiles(options),
@@ -170,7 +170,9 @@ export async function readSecureFolder(
           : [
               `  schema registry                  curl ${hasTls ? `--cacert ${inShell('ca.pem')} ` : ''}-u ${shellWord(signIn.username)} ${registryUrl}/subjects`,
             ]),
-        ...(isAdmin ? [] : [`  as the super user ${USER}          ottla topics -F ${inShell('admin.properties')}`]),
+        ...(isAdmin
+          ? []
+          : [`  as the super user ${SUPER_USER}          ottla topics -F ${inShell('admin.properties')}`]),
       ].join('\n');
     },
   };
@@ -204,7 +206,7 @@ async function newFiles(
   const isName = host !== undefined && !['', '0.0.0.0', '::', '*'].includes(host);
   const hosts = [...new Set(['localhost', '127.0.0.1', '::1', hostname(), ...(isName ? [host] : [])])];
   const { authority, server, properties } = newSecurity(
-    { hosts, users: new Map([[USER, password]]) },
+    { hosts, users: new Map([[SUPER_USER, password]]) },
     { clock: systemClock, random: systemRandom },
   );
   const settings = [

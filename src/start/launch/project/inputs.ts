@@ -58,7 +58,7 @@ export function flagInputs({ givenFlags = new Map() }: StartOptions): Inputs {
 const CALLED_IN = realPath('.');
 
 export function callOf(options: StartOptions): StartCall {
-  const words = process.argv.slice(3);
+  const words = process.argv.slice(3).filter((word) => !/^(-d$|--config-once=)/.test(word));
   const secrets = Object.entries(flagInputs(options)).filter(([, value]) => value.startsWith(DIGEST));
   const hasSecret = secrets.some(([flag]) => words.some((word) => word.includes(flag.replace(/^--config /, ''))));
   return {

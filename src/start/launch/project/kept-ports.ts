@@ -31,7 +31,8 @@ export const portsOf = ({ brokers, registryPort }: RunningBrokers, ready: ReadyE
 /** A service whose port another program has taken meanwhile gets a new one. */
 export async function withKeptPorts(plan: StartPlan, logger: Logger): Promise<StartPlan> {
   const { options, settings } = plan;
-  if (options.port !== 0 || !isOfProject(options)) return plan;
+  const given = plan.compose?.options ?? options;
+  if (given.port !== 0 || !isOfProject(given)) return plan;
   const { ports: before, inputs } = (await projectAt('.', process.env))?.read()?.service ?? {};
   // Fixed ports of an earlier start may be those of another worktree.
   if (before === undefined || inputs?.['--port'] !== '0') return plan;
@@ -62,7 +63,7 @@ export async function withKeptPorts(plan: StartPlan, logger: Logger): Promise<St
     );
     const open = { openPorts: new Map(ports), metricsPort: await kept(broker.metrics.listener, metricsPort) };
     return withPortsOf(
-      { ...open, schemaRegistryPort: plan.cluster === undefined ? schemaRegistryPort : undefined },
+      { ...open, schemaRegistryPort: plan.controller === undefined ? schemaRegistryPort : undefined },
       broker,
     );
   });
@@ -78,7 +79,7 @@ export async function withKeptPorts(plan: StartPlan, logger: Logger): Promise<St
   return {
     ...withRegistry(plan),
     brokers,
-    settings: withRegistry({ ...settings, ...(plan.cluster === undefined && brokers[0]) }),
+    settings: withRegistry({ ...settings, ...(plan.controller === undefined && brokers[0]) }),
     options: { ...options, ...(consolePort && { consolePort }), ...(proxyPort && { proxyPort }) },
   };
 }

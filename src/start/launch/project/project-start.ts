@@ -36,6 +36,7 @@ import { isAccessible, type StartOptions } from '../../settings/index.ts';
 import { printError, type Stopping } from '../../process/index.ts';
 import type { Running } from '../runners/running.ts';
 import { nodeFoldersOf, type StartPlan } from '../plan/start-plan.ts';
+import { retentionOf } from './retention.ts';
 import { isOfProject, portsOf } from './kept-ports.ts';
 import { callOf, dataFlagsOf, inputsOf } from './inputs.ts';
 
@@ -184,6 +185,7 @@ function serviceOf(options: StartOptions, started: Started): ProjectService {
     nodeFiles: nodeFoldersOf(plan).map((folder) => join(realPath(folder), 'meta.properties')),
     metricsUrls,
     diagnosis,
+    retention: retentionOf(plan),
     ports: portsOf(running, ready),
     ...runAddresses(plan, running),
     ...listenersOf(running),

@@ -1,4 +1,5 @@
 /** `ottla run --compose` beside `ottla start --compose`: the tests have the addresses of the file, so they get that cluster. */
+import type { StartOptions } from '../../settings/index.ts';
 import { holdProcess } from '../../../base/index.ts';
 import {
   differences,
@@ -20,14 +21,23 @@ const OF_COMMAND = /^--(no-client-variables|repeat|finding-kinds-file)$/;
 
 const say = (...lines: string[]): void => printError(new Error(lines.join('\n')));
 
+const startsOf = (options: StartOptions): ReturnType<typeof runningProjects> =>
+  runningProjects(process.env, ({ dataFlags }) => dataFlags?.['--compose'] === flagInputs(options)['--compose']);
+
+/** For a run that has its compose file from `cluster`. It shares the developer's cluster only with the flag `--compose`. */
+export async function needsFreePorts(options: StartOptions): Promise<boolean> {
+  if (options.port === 0 || (await startsOf(options)).length === 0) return false;
+  say(
+    "The project's broker runs already, so this run has its own on free ports, which are in the command's variables.",
+  );
+  return true;
+}
+
 /** Undefined if no start has these files as they are now. Rejects with UnusableConfigError for a flag that its cluster does not have. */
 export async function runningCompose({ options, contents }: Start): Promise<ProjectService | undefined> {
   if (options.compose === undefined) return undefined;
   const flags = flagInputs(options);
-  const [found] = await runningProjects(
-    process.env,
-    ({ dataFlags }) => dataFlags?.['--compose'] === flags['--compose'],
-  );
+  const [found] = await startsOf(options);
   if (found?.record.isReady === false) say(`Waiting for the start in ${found.record.folder}.`);
   const record = found && (await settled(found.project));
   if (record?.service === undefined) return undefined;

@@ -24,7 +24,7 @@ const incomplete = (message: string, fix: string): FindingRow & { readonly evide
 /** Each broker of a cluster has a process of its own, and sees only its own requests and logs. */
 const OF_CLUSTER = incomplete(
   'A cluster is checked only for poll-interval-exceeded, left-without-leaving, unsafe-acks, connection-churn and needs-older-kafka.',
-  'For all kinds, start one broker, or add --control 127.0.0.1:0.',
+  'For all kinds, start one broker, or stop the cluster and start it with --control 127.0.0.1:0.',
 );
 
 /** @param members by node id; undefined for a broker that does not run */
