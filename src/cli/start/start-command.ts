@@ -208,7 +208,10 @@ function flagsOf(command: Command): StartFlags {
 /** Ends the command if its flags or files cannot be used. */
 export const startOf = (command: Command, caller: 'start' | 'run'): Promise<Start> =>
   readStart(flagsOf(command), caller, readContents, command.getOptionValue('projectFile') !== false).catch(
-    (error: Error) => (isUserError(error) ? exitWith(error) : Promise.reject(error)),
+    (error: unknown) => {
+      if (!isUserError(error)) throw error;
+      return exitWith(error);
+    },
   );
 
 /** `npm start --port 9192` passes on only the number, and Apache Kafka's scripts take the properties file without a flag. */
