@@ -196,13 +196,15 @@ test('the ports for metrics begin at the one in OTTLA_METRICS_LISTENER', async (
   expect(run.output()).toContain('2 brokers need the ports up to 65536');
 });
 
-test('a port in use is refused in one line, before any broker starts', async () => {
+test('a port in use is refused with advice, before any broker starts', async () => {
   const other = createServer().listen(0, '127.0.0.1');
   await once(other, 'listening');
   const { port } = other.address() as AddressInfo;
   const run = ottla(['start', '--brokers', '2', '--memory', ...WITHOUT_EXTRAS, '--port', String(port)]);
   expect(await run.ended).toBe(1);
-  expect(run.output()).toMatch(new RegExp(`^ottla: .* cannot listen on 127.0.0.1:${port}: the port is in use.*\\n$`));
+  expect(run.output()).toMatch(
+    new RegExp(`^ottla: .* cannot listen on 127.0.0.1:${port}: the port is in use.*\\n.*--port 0.*\\n$`),
+  );
   other.close();
 });
 
