@@ -120,7 +120,7 @@ describe('start --detach', () => {
       'ottla:   it runs with --as 3.9, not 3.8',
       'ottla:   it runs without the variable KAFKA_NUM_PARTITIONS',
     ]);
-    expect(output).toContain('To restart it, run `ottla stop`');
+    expect(output).toContain('For other flags, run `ottla stop`');
     const { state } = stateOf(project);
     expect(statSync(state).mode & 0o077).toBe(0);
     for (const name of ['record.json', 'log']) expect(readFileSync(join(state, name), 'utf8')).not.toContain('-secret');
@@ -452,7 +452,7 @@ describe('stop', () => {
     rmSync(project.path('data/orders-0/dump.txt'));
     project.write('data/sales.csv', '1');
     expect(await project.output('stop --wipe', 1)).toContain('sales.csv is no file of a broker');
-    await printed(ottla(`start ${FREE_PORTS}`.split(' '), { cwd: project.folder }), /Ottla is ready/);
+    await printed(ottla(`start ${FREE_PORTS} --data-dir data`.split(' '), { cwd: project.folder }), /Ottla is ready/);
     expect(await project.output('stop --wipe', 1)).toContain('is in use by another broker');
     expect(readdirSync(project.path('data'))).toEqual(expect.arrayContaining(['meta.properties', 'sales.csv']));
   });
