@@ -18,7 +18,7 @@ test.each([
   {
     page: 'docs/operating/configuration.md',
     what: 'config and logger of Ottla',
-    names: source.match(/(?<=(?<!Symbol\.for\()')ottla\.(?!yaml)[a-z.-]+(?=')/g) ?? [],
+    names: source.match(/(?<=(?<!Symbol\.for\()')ottla\.(?!ya?ml)[a-z.-]+(?=')/g) ?? [],
   },
 ])('$page names every $what', ({ page, names }) => {
   const text = read(page);
