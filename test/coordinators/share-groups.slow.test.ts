@@ -33,7 +33,7 @@ import {
   shareOffsets,
   ShareSession,
 } from '../support/share-member.ts';
-import { eventually, until } from '../support/until.ts';
+import { until } from '../support/until.ts';
 import { WireClient } from '../support/wire-client.ts';
 
 jest.setTimeout(120_000);
@@ -457,10 +457,7 @@ test('the waits see the members of a share group, and the records that it has no
   const patiently = { timeout: '1 min' };
   expect(await broker.waitForGroup('workers', patiently)).toEqual([{ memberId: 'first', clientId: 'test' }]);
   await first.acknowledge(ACCEPT, 1, 2);
-  // The lag is that of the stored state, which follows the acknowledgement.
-  await eventually(() =>
-    expect(broker.waitForZeroLag('workers', { timeout: 200 })).rejects.toThrow('not acknowledged: 1 in jobs-0'),
-  );
+  await expect(broker.waitForZeroLag('workers', { timeout: 200 })).rejects.toThrow('not acknowledged: 1 in jobs-0');
   const waiting = broker.waitForZeroLag('workers', patiently);
   await first.acknowledge(REJECT, 0);
   await waiting;

@@ -1,3 +1,4 @@
+import { ConfigResourceType } from '../../metadata/index.ts';
 import { milliseconds, systemClock } from '../../base/index.ts';
 import { byPartition, shareOffsets, type GroupDescription, type TopicPartition } from '../../client/index.ts';
 import { describeGroup, offsetsOfGroup } from '../../operations/target/index.ts';
@@ -89,6 +90,9 @@ async function startingMembers(
   const { account } = traffic;
   const assignedMs = account.members.assignedMs(groupId);
   const isShare = type === 'share';
+  // Such a group misses no record, and stores its start only with its first acknowledgement.
+  const reset = nodes.image().configs.of(ConfigResourceType.group, groupId).get('share.auto.offset.reset');
+  if (isShare && reset?.trim() === 'earliest') return [];
   const stored = isShare ? await shareOffsets(nodes.client, groupId) : await offsetsOfGroup(nodes, groupId);
   const storedOf = byPartition(stored.filter(({ offset }) => offset >= 0));
   const connected = account.members.connected();
