@@ -99,6 +99,9 @@ test('without the right to read the configs, an export says what is unknown, and
       { principal: 'ANONYMOUS', operations: ['DescribeConfigs'], topic: 'orders' },
     ],
   });
+  writeFileSync(file, JSON.stringify({ cluster: { config: { 'num.partitions': 9 } } }));
+  await expect(exported(source)).rejects.toThrow('the file has rules that this user may not read');
+  rmSync(file);
   const { cluster, err } = await exported(source);
   expect(cluster).toEqual({ as: '4.4', strict: true, config: { 'message.max.bytes': 5000 } });
   for (const unknown of ['auto.create.topics.enable', 'the ACLs', 'the quotas', 'the configs of payroll'])

@@ -57,17 +57,15 @@ export async function exportCluster(source: SchemaSource & RulesSource, options:
     note('Unknown, because this user lacks Describe on the cluster: the ACLs. A start from the file checks no rights.');
   const { earlier } = options;
   const rules = options.hasCluster ? await readRules(source, described) : undefined;
-  if (
-    (acls === 'denied' && earlier.acls) ||
-    (rules?.shown.has('auto.create.topics.enable') === false && earlier.cluster?.config)
-  )
-    throw new Error(
-      'nothing was written, because the file has rules that this user may not read: export as another user, or to another file',
-    );
   const cluster = withKeptSettings(
     earlier.cluster ?? {},
     rules && clusterSection(rules, typeof acls !== 'string', note),
   );
+  const losesConfig = Object.keys(earlier.cluster?.config ?? {}).some((name) => cluster.config?.[name] === undefined);
+  if ((acls === 'denied' && earlier.acls) || (rules?.shown.has('auto.create.topics.enable') === false && losesConfig))
+    throw new Error(
+      'nothing was written, because the file has rules that this user may not read: export as another user, or to another file',
+    );
   const settings = {
     cluster,
     topics: await exportedTopics(client, topics, note),

@@ -12,12 +12,12 @@ const only = <T extends object>(all: T | null | undefined, isKept: (name: string
 
 /** @param exported undefined with `--no-cluster` */
 export function withKeptSettings(earlier: ClusterSettings, exported: ClusterSettings | undefined): ClusterSettings {
-  if (exported === undefined) return earlier;
   const isKept = (name: string): boolean =>
     name === 'user'
-      ? exported.secure === true
+      ? exported?.secure === true
       : name === 'schemaRegistry' ||
         (Object.hasOwn(CLUSTER_FLAGS, name) && CLUSTER_FLAGS[name as ClusterFlagName].isPlace === true);
+  if (exported === undefined) return only(earlier, (name) => name === 'compose' || isKept(name));
   const config = { ...only(earlier.config, (name) => HIDDEN_CONFIGS.includes(name)), ...exported.config };
   return {
     ...only(earlier, isKept),
