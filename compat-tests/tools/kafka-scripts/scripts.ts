@@ -1,11 +1,10 @@
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type { Terminal } from '../../../src/base/index.ts';
-import type * as Scripts from '../../../src/front-ends/kafka-scripts/index.ts';
+import { runScript } from '../../../src/front-ends/kafka-scripts/index.ts';
 import { classOf, type Tool } from '../../clients/apache-tools/commands.ts';
 import { Driver } from '../../clients/behaviours/clients/driver.ts';
 import { repository } from '../../support/brokers.ts';
@@ -75,9 +74,6 @@ export function runOurs(each: Case, places: Places): Promise<Result> {
 
 /** Much faster than a process. */
 async function runInProcess(script: string, args: readonly string[]): Promise<Result> {
-  const { runScript } = createRequire(import.meta.url)(
-    join(repository, 'dist/chunks/kafka-scripts.cjs'),
-  ) as typeof Scripts;
   const streams = { stdout: new PassThrough(), stderr: new PassThrough() };
   const printed = Promise.all([text(streams.stdout), text(streams.stderr)]);
   const terminal: Terminal = {
