@@ -1,7 +1,7 @@
 // Searches the built site as a reader does. searches.json has everyday words, and the pages that answer them.
 import { readdirSync, readFileSync } from 'node:fs';
 import MiniSearch from 'minisearch';
-import { SEARCH_OPTIONS } from '.vitepress/search-options.mjs';
+import { SEARCH_OPTIONS } from './.vitepress/search-options.mjs';
 
 const FIRST_HITS = 2;
 const MIN_ANSWERED = 18;

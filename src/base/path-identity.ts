@@ -16,6 +16,8 @@ export function realPath(path: string): string {
 export function folderId(path: string): string | undefined {
   try {
     const { ino, birthtimeNs } = statSync(path, { bigint: true });
+    // The file ids of NTFS have a sequence number, and Wine's times of creation change.
+    if (process.platform === 'win32') return ino > 0n ? `${ino}` : undefined;
     return birthtimeNs > 0n ? `${ino}-${birthtimeNs}` : undefined;
   } catch {
     return undefined;
