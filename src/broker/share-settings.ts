@@ -1,8 +1,16 @@
 /** Translates the configs of share groups into the values that the modules `share` and `groups` take. */
 import { assert, type Logger } from '../base/index.ts';
-import { groupConfig, topicConfig, type BrokerConfig, type GroupConfig, type Properties } from '../config/index.ts';
+import {
+  configSource,
+  groupConfig,
+  topicConfig,
+  type BrokerConfig,
+  type GroupConfig,
+  type Properties,
+} from '../config/index.ts';
 import type { GroupsConfig } from '../groups/index.ts';
 import { ConfigResourceType, missingFeature, SHARE_VERSION, type MetadataImage } from '../metadata/index.ts';
+import { readImitation } from '../server/index.ts';
 import type { GroupSettings, OffsetReset, ShareSettings } from '../share/index.ts';
 import { COMPRESSION_TYPES } from '../wire/records/index.ts';
 
@@ -35,6 +43,7 @@ export function shareSettings(config: () => BrokerConfig, image: () => MetadataI
     },
     storesState: !STORES_NOTHING.test(broker.get('group.share.persister.class.name')),
     maxSessions: broker.get('group.share.max.share.sessions'),
+    isStrict: readImitation(broker.layer(configSource.staticBroker)).settings.isStrict,
     requestTimeoutMs: broker.get('request.timeout.ms'),
     maxBytes: () => config().get('fetch.max.bytes'),
     ofGroup(groupId) {

@@ -24,6 +24,8 @@ export interface ShareSettings {
   /** False if `group.share.persister.class.name` turns the share coordinator off. */
   readonly storesState: boolean;
   readonly maxSessions: number;
+  /** `ottla.strict` */
+  readonly isStrict: boolean;
   readonly requestTimeoutMs: number;
   /** `fetch.max.bytes` */
   readonly maxBytes: () => number;
@@ -127,7 +129,15 @@ export class Share {
       onLeft: (groupId, memberId) => partitions.release(groupId, memberId),
       onGroupGone: (groupId) => partitions.free(groupId),
     });
-    this.#delivery = { sessions, partitions, image, settingsOf, maxBytes: settings.maxBytes, clock: networkClock };
+    this.#delivery = {
+      sessions,
+      partitions,
+      image,
+      settingsOf,
+      maxBytes: settings.maxBytes,
+      isStrict: settings.isStrict,
+      clock: networkClock,
+    };
     this.groupState = new GroupState({ persister: states, leaders, image, onReplaced: forget, clock, logger });
   }
 

@@ -94,6 +94,31 @@ describe('locks', () => {
 });
 
 describe('sessions', () => {
+  test('of a strict broker begin with the records of one partition, as those of Apache Kafka do', async () => {
+    const records = { jobs: [0, 1].map((partition) => ({ partition, value: 'a' })) };
+    const broker = await startBroker({
+      strict: true,
+      config: CONFIG,
+      topics: [{ name: 'jobs', partitions: 2 }],
+      records,
+    });
+    cleanups.push(() => broker.stop());
+    const wire = await WireClient.connect(broker.port);
+    await configureGroup(wire, 'workers', { 'share.auto.offset.reset': 'earliest' });
+    const { topicId } = await joinShareGroup(wire, 'workers', 'first', 'jobs');
+    const session = new ShareSession(wire, 'workers', 'first', topicId);
+    const topics = [
+      { topicId, partitions: [0, 1].map((partitionIndex) => ({ partitionIndex, acknowledgementBatches: [] })) },
+    ];
+    const filled = async (): Promise<number[]> =>
+      (await session.fetchResponse({ topics })).responses.flatMap(({ partitions }) =>
+        partitions.flatMap(({ partitionIndex, acquiredRecords }) => acquiredRecords.map(() => partitionIndex)),
+      );
+    const first = await filled();
+    expect(first).toHaveLength(1);
+    expect([...first, ...(await filled())].toSorted((one, other) => one - other)).toEqual([0, 1]);
+  });
+
   test('are not opened by a request that is handled after the end of its connection', async () => {
     const { broker, first } = await withAcquired();
     await first.acknowledge(RELEASE, 0, 2);

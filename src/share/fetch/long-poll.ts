@@ -12,6 +12,8 @@ export interface Poll {
   readonly minBytes: number;
   readonly maxBytes: number;
   readonly maxWaitMs: number;
+  /** Only one of these delivers. Apache Kafka loads partitions one by one, and responds as soon as the first has records. */
+  readonly oneOf: ReadonlySet<LedPartition>;
   readonly session: ShareSession;
   readonly connection: Connection;
   readonly clock: Clock;
@@ -79,16 +81,18 @@ function attempt(poll: Poll, isLast: boolean): Polled | Wait {
   // All partitions can begin a read from disk at once, so they divide the limit of the request.
   const maxReadAheadBytes = Math.max(MIN_READ_AHEAD_BYTES, Math.floor(maxBytes / partitions.length));
   let hasResult = false;
+  let hasOne = false;
   let reads = 0;
   let isLate = false;
   const endMs = poll.clock.elapsed() + ATTEMPT_MS;
   const polled = partitions.map((partition) => {
     if (partition.ended !== undefined) return partition.ended.errorCode;
-    if (partition.state?.canAcquire !== true) return undefined;
+    if (partition.state?.canAcquire !== true || (hasOne && poll.oneOf.has(partition))) return undefined;
     if (maxRecords <= 0 || maxBytes <= 0 || isLate || partition.isReading) return NO_DELIVERY;
     const minOneBatch = maxBytes === poll.maxBytes;
     const delivery = partition.deliver({ ...demand, maxRecords }, { maxBytes, minOneBatch, maxReadAheadBytes });
     if (delivery !== NO_DELIVERY) hasResult = true;
+    hasOne ||= delivery !== NO_DELIVERY && minBytes <= 1 && poll.oneOf.has(partition);
     if (typeof delivery === 'number') return delivery;
     if (delivery !== NO_DELIVERY || partition.isReading) isLate = ++reads >= MIN_READS && poll.clock.elapsed() >= endMs;
     maxRecords -= delivery.count;

@@ -137,6 +137,7 @@ async function acquire(
     minBytes: Math.min(request.minBytes, maxBytes),
     maxBytes,
     maxWaitMs,
+    oneOf: new Set(services.isStrict ? led.flatMap(([, each]) => (each.state === undefined ? each : [])) : []),
     session,
     connection: context.connection,
     clock: services.clock,

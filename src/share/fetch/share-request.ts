@@ -17,6 +17,7 @@ export interface DeliveryServices {
   readonly settingsOf: (groupId: string) => GroupSettings;
   /** `fetch.max.bytes` */
   readonly maxBytes: () => number;
+  readonly isStrict: boolean;
   /** The clock for long polls. */
   readonly clock: Clock;
 }
