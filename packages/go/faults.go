@@ -27,7 +27,9 @@ type FaultRule struct {
 
 	// Error responds with this error of Kafka, such as "NOT_LEADER_OR_FOLLOWER".
 	Error string
-	Delay time.Duration
+	// Handled lets the broker handle the request before it responds with Error, so that a write is stored.
+	Handled bool
+	Delay   time.Duration
 	// Close closes the connection "before" or "after" the request is handled.
 	Close string
 	// Truncate sends only this many bytes of the response.
@@ -39,6 +41,8 @@ type FaultRule struct {
 	Throttle time.Duration
 	// MaxBytes limits a Fetch response. Its first batch is always whole.
 	MaxBytes int
+	// Corrupt gives the first batch of a Fetch or ShareFetch response a wrong checksum.
+	Corrupt bool
 	// Event happens before the request is handled: "leaderMoves", "coordinatorMoves" or "memberExpires".
 	Event string
 	// Disk makes "read", "write" or "sync" fail.
@@ -62,6 +66,7 @@ func (b *Broker) AddFault(ctx context.Context, rule FaultRule) (*Fault, error) {
 		set("call", rule.Call).set("times", rule.Times).set("probability", rule.Probability).set("seed", rule.Seed).
 		set("error", rule.Error).set("delay", rule.Delay).set("close", rule.Close).set("truncate", rule.Truncate).
 		set("answer", rule.Answer).set("throttle", rule.Throttle).set("disk", rule.Disk).
+		set("handled", rule.Handled).set("corrupt", rule.Corrupt).
 		set("maxBytes", rule.MaxBytes).set("event", rule.Event).set("remoteStorage", rule.RemoteStorage)
 	if rule.NoAnswer && rule.Answer != nil {
 		return nil, errors.New("ottla: a fault has Answer or NoAnswer, not both")

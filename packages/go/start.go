@@ -65,6 +65,10 @@ func WithControllers(count int) Option {
 // WithSecurity requires TLS and a password, which [Broker.Security] has.
 func WithSecurity() Option { return func(s *settings) { s.isSecure = true } }
 
+// WithSignIn requires one way of signing in: "tls", "plain", "scram-sha-256", "scram-sha-512", "oauthbearer", "mtls"
+// or "aws-msk-iam". [Broker.Security] has what clients need for it.
+func WithSignIn(way string) Option { return WithFlags("--sign-in=" + way) }
+
 // WithRemoteStorage allows tiered topics. The location is "memory", a folder, or s3://bucket/prefix.
 func WithRemoteStorage(location string) Option { return WithFlags("--remote-storage=" + location) }
 

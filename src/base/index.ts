@@ -89,7 +89,7 @@ export { TurnLimit } from './turn-limit.ts';
 export { printable, printableLines } from './printable.ts';
 export { isBun } from './runtime.ts';
 export { DETAIL_MARK, startInBackground, type ReadySignal } from './background.ts';
-export { appendTo, keepBounded, olderPartOf } from './log-file.ts';
+export { appendLine, appendTo, keepBounded, olderPartOf } from './log-file.ts';
 export { folderId, realPath } from './path-identity.ts';
 export { instantText, isInstant } from './instant.ts';
 export type { Terminal } from './terminal.ts';

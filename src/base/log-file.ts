@@ -1,5 +1,5 @@
 /** A log of bounded size, to which several processes append. It consists of a file and its older part. */
-import { copyFileSync, openSync, truncateSync, writeSync } from 'node:fs';
+import { appendFileSync, copyFileSync, openSync, truncateSync, writeSync } from 'node:fs';
 import { systemClock } from './clock.ts';
 import { FILE_MODE } from './disk-directories.ts';
 import { attempt, diskFileSystem } from './disk-file-system.ts';
@@ -23,6 +23,15 @@ export function appendTo(path: string): (text: string) => void {
       // As for stderr.
     }
   };
+}
+
+/** For rare lines, because it opens the file each time. Drops the line if the folder is gone or the disk is full. */
+export function appendLine(path: string, line: string): void {
+  try {
+    appendFileSync(path, `${line}\n`, { mode: FILE_MODE });
+  } catch {
+    // A broker can outlive the process that would read it.
+  }
 }
 
 /** Copies and truncates as logrotate does, because the writers cannot open another file. */

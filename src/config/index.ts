@@ -37,6 +37,7 @@ export { HIDDEN, isSecretConfig } from './definitions/secrets.ts';
 export { canonicalDouble, oneFolder, splitList } from './definitions/text.ts';
 export { topicConfigs, topicSynonyms, type TopicConfigName } from './definitions/topics.ts';
 export type { BrokerConfigValues } from './effective/broker-config-values.ts';
+export { definitionOf } from './definitions/brokers.ts';
 export { BrokerConfig, configSource, valueProblems } from './effective/broker-config.ts';
 export { clientMetricsConfig, type ClientMetricsConfig } from './effective/client-metrics-config.ts';
 export { groupConfig, type GroupConfig } from './effective/group-config.ts';

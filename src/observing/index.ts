@@ -32,3 +32,5 @@ export type { Member } from './traffic/group-members.ts';
 export { LATEST, type Commit, type StartAtEnd } from './traffic/group-offsets.ts';
 export type { Outcome } from './traffic/outcome.ts';
 export { diagnose } from './on-demand.ts';
+export { Counts, readCounts } from './usage/counts.ts';
+export { coverageOf, describeCoverage } from './usage/coverage.ts';

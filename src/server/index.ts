@@ -56,3 +56,4 @@ export { etcdRoutes } from './etcd-routes.ts';
 export type { ListingOptions } from './coordinators/shard-requests.ts';
 export type { BatchCheck } from './produce-preparation.ts';
 export { SCHEMA_LOGGER } from './handlers/produce.ts';
+export { errorCounter } from './error-counts.ts';

@@ -108,6 +108,11 @@ export class Pipeline {
     );
   }
 
+  /** Lets the interceptor see a request that `answer` handles in place of a route. */
+  intercept(frame: Buffer, connection: ConnectionContext, answer: (frame: Buffer) => BegunRequest): BegunRequest {
+    return this.#interceptor?.(frame, connection, (_, other = frame) => answer(other)) ?? answer(frame);
+  }
+
   /** Like `begin`, but without the interceptor. */
   run(frame: Buffer, connection: ConnectionContext, arrivedMs: number, change?: ChangeReply): BegunRequest {
     try {

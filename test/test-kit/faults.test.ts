@@ -118,6 +118,30 @@ describe('a connection', () => {
   });
 });
 
+test('an error with `handled` comes after the write was stored', async () => {
+  const started = await broker({ topics: ['orders'] });
+  started.addFault({ api: 'Produce', error: 'REQUEST_TIMED_OUT', handled: true });
+  expect((await produceTo(await client(started), 'orders', batchOf(['coffee']))).errorCode).toBe(7);
+  expect(await started.records('orders')).toHaveLength(1);
+});
+
+test('`corrupt` waits for a response with records, and changes only its checksum', async () => {
+  const started = await broker({ topics: ['orders'] });
+  const wire = await client(started);
+  const fault = started.addFault({ api: 'Fetch', corrupt: true, times: 1 });
+  await fetchFrom(wire, 'orders', 0);
+  expect(fault.count).toBe(0);
+  await started.produce('orders', 'coffee');
+  const fetched = async (): Promise<number[]> => [...((await fetchFrom(wire, 'orders', 0)).records ?? [])];
+  const [damaged, whole] = [await fetched(), await fetched()];
+  expect([fault.count, whole.flatMap((byte, at) => (byte === damaged[at] ? [] : at))]).toEqual([1, [17]]);
+});
+
+test('a throttle time is refused for a response that has none', async () => {
+  const started = await broker();
+  expect(() => started.addFault({ api: 'SaslHandshake', throttle: '1 s' })).toThrow('has no throttle time');
+});
+
 test('a seeded probability chooses the same requests each time', async () => {
   const started = await broker({ topics: ['orders'] });
   const wire = await client(started);

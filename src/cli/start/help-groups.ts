@@ -5,6 +5,7 @@ const GROUPS: readonly (readonly [heading: string, flags: RegExp])[] = [
   ['Common options:', /^--(detach|port|data-dir|memory|brokers|topics|contents|compose|secure|config|as|help)$/],
   ['The broker:', /^--(host|from|remote-storage|properties|acls|user|strict|no-project-file)$/],
   ['Compose:', /^--(with-services|build)$/],
+  ['Compatibility:', /^--(matrix|no-matrix|sign-in|junit|summary|coverage)$/],
   ['Findings:', /findings|baseline|evidence/],
   ['Schema registry and metrics:', /schema-registry|metrics/],
   ['Web console:', /console/],

@@ -1,8 +1,10 @@
 import { Command, Option } from 'commander';
-import { repeatRuns, runWithBrokers } from '../../start/launch/index.ts';
 import { allowOption, checkKinds } from './finding-options.ts';
 import { groupFlags } from './help-groups.ts';
-import { startCommand, startOf, testKit } from './start-command.ts';
+import { matrixOfRun, matrixOptions } from './matrix-options.ts';
+import { refuseRepeatedFlags } from './repeated-flags.ts';
+import { runAsAsked } from './runs.ts';
+import { startCommand, startOf } from './start-command.ts';
 import { repeatOption } from './turbulence-options.ts';
 
 /** The flags of `start` that have other defaults here. */
@@ -17,6 +19,7 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
   '--console-port': 'port for the web console (default none)',
   '--secure':
     'require TLS and a password; write the keys and settings for clients to this folder (default a temporary one)',
+  '--sign-in': 'how clients sign in; their settings are in the variables (docs/testing/sign-in.md)',
   '--no-audit-log': 'do not log changes and failed sign-ins; by default, the levels info and debug log them',
   '--log-format': 'format of log messages',
   '--control': 'host:port for the control API (default a free port of this machine)',
@@ -52,7 +55,8 @@ export function runCommand(): Command {
     )
     .addOption(new Option('--finding-kinds-file <file>', 'for the runs of --repeat').hideHelp())
     .addOption(repeatOption());
-  return command.action(async (words: string[]) => {
+  for (const option of matrixOptions()) command.addOption(option);
+  return refuseRepeatedFlags(command).action(async (words: string[]) => {
     // Otherwise a flag such as --secure could take the program as its value.
     if (process.argv.at(-words.length - 1) !== '--')
       command.error('error: write -- before the command: ottla run -- npm test');
@@ -65,7 +69,7 @@ export function runCommand(): Command {
       command.error(
         'error: with --repeat, --findings-junit needs --fail-on-findings: a later run would overwrite the findings',
       );
-    return repeat > 1 ? repeatRuns(launched, repeat, words) : runWithBrokers(start, words, testKit);
+    return runAsAsked(start, words, { ...command.opts(), matrix: matrixOfRun(command, start) });
   });
 }
 

@@ -3,6 +3,7 @@ import { diagnose } from '../../observing/index.ts';
 import {
   CLUSTER_FLAGS,
   MAX_BROKERS,
+  SIGN_IN_WAYS,
   type ClusterFlagName,
   type FlagKind,
   type StartFlags,
@@ -22,6 +23,7 @@ import { consoleOptions, parsePort } from './console-options.ts';
 import { controlAddress, controlEndpoint, controlTokenOption } from './control-options.ts';
 import { groupFlags } from './help-groups.ts';
 import { proxyOptions } from './proxy-options.ts';
+import { refuseRepeatedFlags } from './repeated-flags.ts';
 import { topicsOption } from './topics-option.ts';
 import { faultsOption, turbulenceOption } from './turbulence-options.ts';
 import { unknownVariables } from './unknown-variables.ts';
@@ -57,7 +59,7 @@ export const projectFileOption = (): Option =>
 export function startCommand(): Command {
   const [consolePort, consoleHost, consoleOrigin, readOnly, connect] = consoleOptions('console-');
   const [proxyPort, proxyHost, proxyOrigin, proxyUrl] = proxyOptions('proxy-', CLUSTER_FLAGS.proxyPort.description);
-  return groupFlags(new Command('start'))
+  const command = groupFlags(new Command('start'))
     .description('run a broker')
     .addOption(
       new Option('-d, --detach', 'run in the background, and return when clients can connect').conflicts(
@@ -99,6 +101,11 @@ export function startCommand(): Command {
     .addOption(proxyOrigin)
     .addOption(proxyUrl)
     .addOption(option('secure'))
+    .addOption(
+      new Option('--sign-in <way>', 'with --control: how clients sign in (docs/testing/sign-in.md)').choices(
+        SIGN_IN_WAYS,
+      ),
+    )
     .addOption(option('acls'))
     .addOption(option('user'))
     .addOption(option('config'))
@@ -154,18 +161,19 @@ export function startCommand(): Command {
       ).choices(LOG_FORMATS),
     )
     .option('--no-audit-log', 'do not log changes and failed sign-ins; by default, every log level logs them')
-    .allowExcessArguments()
-    .action(async (_: unknown, command: Command) => {
-      const [argument] = command.args;
-      if (argument !== undefined) command.error(refusalOf(argument, command.getOptionValue('detach') === true));
-      if (command.getOptionValue('onRequest') === true) {
-        if (process.argv.length > 4)
-          command.error('error: --on-request takes no other flags: each request has its own');
-        return serveRequests({ readFlags, testKit, warnings: unknownVariables(process.env) });
-      }
-      const start = await startOf(command, 'start');
-      return launch({ ...start, warnings: [...unknownVariables(process.env), ...start.warnings] }, testKit);
-    });
+    .allowExcessArguments();
+  // Scripts such as that of `npm start` put a user's addresses and folders behind their own.
+  const unique = command.options.filter(({ long = '' }) => /^--(as|brokers|sign-in)$/.test(long));
+  return refuseRepeatedFlags(command, unique).action(async () => {
+    const [argument] = command.args;
+    if (argument !== undefined) command.error(refusalOf(argument, command.getOptionValue('detach') === true));
+    if (command.getOptionValue('onRequest') === true) {
+      if (process.argv.length > 4) command.error('error: --on-request takes no other flags: each request has its own');
+      return serveRequests({ readFlags, testKit, warnings: unknownVariables(process.env) });
+    }
+    const start = await startOf(command, 'start');
+    return launch({ ...start, warnings: [...unknownVariables(process.env), ...start.warnings] }, testKit);
+  });
 }
 
 /** Undefined for flags with which the command would end at once. */

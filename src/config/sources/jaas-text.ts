@@ -6,9 +6,9 @@ const quoted = (text: string): string =>
 
 /**
  * A value for `sasl.jaas.config`.
- * @param module a login module of Apache Kafka, such as `plain.PlainLoginModule`
+ * @param module a login module of Apache Kafka, such as `plain.PlainLoginModule`, or the whole name of another
  */
 export function jaasText(module: string, options: readonly JaasOption[] = []): string {
   const texts = options.map(([name, value]) => ` ${/^[\w.]+$/.test(name) ? name : quoted(name)}=${quoted(value)}`);
-  return `org.apache.kafka.common.security.${module} required${texts.join('')};`;
+  return `${module.split('.').length > 2 ? '' : 'org.apache.kafka.common.security.'}${module} required${texts.join('')};`;
 }

@@ -11,5 +11,5 @@ export interface ListenerSecurity {
   /** Performs the TLS handshake. Rejects with an error whose message is the reason. Undefined without TLS. */
   readonly secure: ((socket: Socket) => Promise<Secured>) | undefined;
   /** Wraps `requests` so that the client must authenticate first. Undefined without SASL. */
-  readonly signIn: ((context: ConnectionContext, requests: Requests) => Requests) | undefined;
+  readonly signIn: ((context: ConnectionContext, requests: Pipeline) => Requests) | undefined;
 }

@@ -38,6 +38,7 @@ function connection({ sessionMs = 0 } = {}) {
     requests: {
       isCrowded: false,
       isPipelined: () => true,
+      intercept: (frame, _, answer) => answer(frame),
       outstanding: () => () => undefined,
       begin: () => ({ ready: undefined, reply: [PASSED_ON], timing: undefined }),
     },

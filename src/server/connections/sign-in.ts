@@ -22,10 +22,12 @@ import { apis, ApiVersions, SaslAuthenticate, SaslHandshake } from '../../wire/m
 import type { ConnectionContext } from './connection-context.ts';
 import type { Requests } from './listener-security.ts';
 import type { BegunRequest } from '../begun-request.ts';
-import { RefusedRequestError } from '../pipeline.ts';
+import { RefusedRequestError, type Pipeline } from '../pipeline.ts';
 
 /** A client must wait this long between two re-authentications, ms. */
 const MIN_REAUTHENTICATION_INTERVAL_MS = 1_000;
+
+const OF_SIGN_IN: ReadonlySet<number> = new Set([SaslHandshake.request.apiKey, SaslAuthenticate.request.apiKey]);
 
 /** Which requests are expected (SaslServerAuthenticator). */
 type State =
@@ -36,6 +38,8 @@ type State =
   /** After SaslHandshake with another mechanism than before: the next request closes the connection. */
   | { readonly name: 'wrong mechanism'; readonly reason: string }
   | { readonly name: 'signed in' };
+
+type Inner = Requests & Pick<Pipeline, 'intercept'>;
 
 interface Session {
   readonly mechanism: string;
@@ -50,7 +54,7 @@ interface Session {
  */
 export class SignIn implements Requests {
   readonly #context: ConnectionContext;
-  readonly #requests: Requests;
+  readonly #requests: Inner;
   readonly #sasl: SaslSettings;
   readonly #clock: Clock;
   readonly #logger: Logger;
@@ -69,7 +73,7 @@ export class SignIn implements Requests {
       logger,
       audit,
     }: {
-      readonly requests: Requests;
+      readonly requests: Inner;
       readonly sasl: SaslSettings;
       readonly clock: Clock;
       readonly logger: Logger;
@@ -106,6 +110,13 @@ export class SignIn implements Requests {
       }
       this.#state = { name: 'handshake' };
     }
+    const isBare = this.#state.name === 'tokens' && this.#state.isBare;
+    return !isBare && frame.length >= 2 && OF_SIGN_IN.has(frame.readInt16BE(0))
+      ? this.#requests.intercept(frame, connection, (kept) => this.#beginOrRefuse(kept, connection, arrivedMs))
+      : this.#beginOrRefuse(frame, connection, arrivedMs);
+  }
+
+  #beginOrRefuse(frame: Buffer, connection: ConnectionContext, arrivedMs: number): BegunRequest {
     try {
       return this.#begin(frame, connection, arrivedMs);
     } catch (error) {

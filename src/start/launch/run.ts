@@ -42,7 +42,7 @@ async function run(start: Start, words: readonly string[], testKit: TestKit): Pr
   // A run inside another one makes its own report.
   Reflect.deleteProperty(process.env, RUN_VARIABLE);
   const isOfFile = given.fromFile?.includes('compose') === true;
-  const service = isOfFile || given.port === 0 ? undefined : await runningCompose(start);
+  const service = isOfFile || given.port === 0 || given.cell !== undefined ? undefined : await runningCompose(start);
   if (service !== undefined)
     return new Stopping(silentLogger, true).follow(startCommand(words, given, inherited, service).command, (code) =>
       endFaults(service).then(() => code),
@@ -65,7 +65,7 @@ async function run(start: Start, words: readonly string[], testKit: TestKit): Pr
     stopping.follow(command, async (code) => {
       const ofTests = await readTestBrokerReports(folder);
       if (evidence !== undefined) await saveEvidence(evidence, running);
-      return reportTurbulence(running, ofTests, (await report?.(code, ofTests)) ?? code);
+      return reportTurbulence(running, ofTests, (await report?.(code, ofTests)) ?? code, options.cell);
     });
   });
 }
@@ -73,7 +73,7 @@ async function run(start: Start, words: readonly string[], testKit: TestKit): Pr
 /** Also returns the folder that gets the reports of the brokers which the command starts. */
 function startCommand(
   words: readonly string[],
-  { compose, port, clientVariables: setsVariables = true, as, strict, turbulence }: StartOptions,
+  { compose, port, clientVariables: setsVariables = true, as, strict, turbulence, cell, countsFolder }: StartOptions,
   inherited: NodeJS.ProcessEnv,
   addresses: ClientAddresses & Listeners,
 ): { readonly command: UserCommand; readonly folder: string } {
@@ -83,7 +83,7 @@ function startCommand(
       ? { variables: ours, warnings: [] }
       : withOwnVariables(ours, inherited, addresses);
   for (const warning of warnings) process.stderr.write(`ottla: ${warning}\n`);
-  const surrounding: SurroundingRun = { folder: temporaryFolder(), as, strict, turbulence };
+  const surrounding: SurroundingRun = { folder: temporaryFolder(), as, strict, turbulence, cell, countsFolder };
   diskFileSystem.makeDirectory(surrounding.folder);
   const env = { ...(setsVariables ? variables : inherited), [RUN_VARIABLE]: JSON.stringify(surrounding) };
   return { command: new UserCommand(words, env), folder: surrounding.folder };

@@ -3,7 +3,7 @@ import { mergeProperties } from '../../config/index.ts';
 import { propertiesOf } from '../../input/index.ts';
 import type { ClusterSettings, Contents } from '../../operations/target/index.ts';
 import { CLUSTER_FLAGS, longFlag, type ClusterFlagName } from './cluster-flags.ts';
-import { SUPER_USER, type Caller, type StartFlags } from './start-options.ts';
+import { SUPER_USER, type Caller, type SignInWay, type StartFlags } from './start-options.ts';
 
 /** That of a later file takes precedence. */
 export function clusterOf(contents: readonly Contents[]): ClusterSettings {
@@ -14,6 +14,21 @@ export function clusterOf(contents: readonly Contents[]): ClusterSettings {
     ...all,
     configs.length > 0 && { config: Object.assign({}, ...configs) as object },
   ) as ClusterSettings;
+}
+
+/** The settings of a file, for a start that has chosen its way of signing in itself. */
+export function withoutSignIn(
+  { secure, user, acls, config, ...cluster }: ClusterSettings,
+  way: SignInWay,
+): ClusterSettings {
+  const kept = Object.entries(config ?? {}).filter(([name]) => !secure || !/^(sasl|ssl|security)\./.test(name));
+  // Without users, ACLs would deny everything.
+  const hasUsers = way !== 'none' && way !== 'tls';
+  return {
+    ...cluster,
+    ...(config && { config: Object.fromEntries(kept) }),
+    ...(hasUsers && { secure: true, ...(user !== undefined && { user }), ...(acls && { acls }) }),
+  };
 }
 
 /** The flags that replace a setting of the file, besides that of the same name. */

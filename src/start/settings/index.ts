@@ -1,6 +1,6 @@
 /** The options of a start, and how they become the configs and folders of one node. */
 export { CLUSTER_FLAGS, MAX_BROKERS, type ClusterFlagName, type FlagKind } from './cluster-flags.ts';
-export { clusterOf, releaseText } from './cluster-settings.ts';
+export { clusterOf, releaseText, withoutSignIn } from './cluster-settings.ts';
 export { defaultListeners } from './default-listeners.ts';
 export { hasOwnCluster, quorumToJoin, refuseDynamicQuorum } from './dynamic-quorum.ts';
 export {
@@ -24,6 +24,7 @@ export {
   type ClusterFolders,
 } from './folders.ts';
 export type { ContentsTarget, InitialContents, ScramUser, ScriptResult } from './initial-contents.ts';
+export { axisProblem, cellsOf, isConfigAxis, matrixOf, settingsOfCell, valueOfAxis, withCell } from './matrix.ts';
 export { CONFIGS_OF_ONE_NODE } from './one-node-configs.ts';
 export { propertiesText } from './properties-text.ts';
 export { refuseRemoteStorage } from './remote-storage.ts';
@@ -38,7 +39,12 @@ export {
   MAX_TURBULENCE_SEED,
   proxyEndpointOf,
   wordsOf,
+  SIGN_IN_WAYS,
   SUPER_USER,
+  type Cell,
+  type CellOfRun,
+  type Matrix,
+  type SignInWay,
   type Caller,
   type ComposeOptions,
   type ConfigFlags,

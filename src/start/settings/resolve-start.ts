@@ -4,7 +4,7 @@ import { metricsConfigs } from '../../metrics/index.ts';
 import { registryConfigs } from '../../schemas/registry/index.ts';
 import { isVerbose, temporaryFolder } from '../process/index.ts';
 import type { Contents } from '../../operations/target/index.ts';
-import { clusterOf, withCluster } from './cluster-settings.ts';
+import { clusterOf, withCluster, withoutSignIn } from './cluster-settings.ts';
 import {
   LOCAL_CONTROL,
   wordsOf,
@@ -29,7 +29,7 @@ export function resolveStart(
   contents: readonly Contents[] = [],
   warn: (text: string) => void = () => {},
 ): StartOptions {
-  const cluster = clusterOf(contents);
+  const cluster = ofUser.signIn === undefined ? clusterOf(contents) : withoutSignIn(clusterOf(contents), ofUser.signIn);
   const isOfTest = caller === 'kit' || ofUser.startedBy !== undefined;
   const { flags: given, taken, displaced } = withCluster(ofUser, cluster, isOfTest ? 'kit' : caller);
   for (const name of displaced)
@@ -51,6 +51,7 @@ export function resolveStart(
       ...(given.startedBy !== undefined &&
         given.secure === true &&
         taken.includes('secure') && { secure: temporaryFolder() }),
+      ...((given.signIn ?? 'none') !== 'none' && typeof ofUser.secure !== 'string' && { secure: temporaryFolder() }),
     },
     caller,
     {
@@ -72,13 +73,14 @@ function withMode(
   const { control, turbulence, faults, startedBy } = flags;
   const options = { ...(flags.detach && { logFormat: 'text' as const }), ...flags, ...implied };
   if (compose !== undefined) {
-    const { port, brokers, from, secure, acls, user, image, idsFromZero, writeProperties, ...others } = options;
+    const { port, brokers, from, signIn, secure, acls, user, image, idsFromZero, writeProperties, ...others } = options;
     const hidden = { image, 'ids-from-zero': idsFromZero, 'write-properties': writeProperties };
     for (const [name, value] of Object.entries({
       port: port || undefined,
       brokers,
       controllers,
       from,
+      'sign-in': signIn,
       secure,
       acls,
       user,
@@ -101,11 +103,8 @@ function withMode(
   const isTest = caller !== 'start' || control !== undefined;
   if ((controllers ?? 1) > 1) refuseControllers(flags, isTest);
   if (isTest) return { ...options, mode: 'test', controllers, brokerPort };
-  if ((turbulence ?? faults) !== undefined)
-    refuse(
-      faults === undefined ? '--turbulence' : '--faults',
-      'is for tests: add --control 127.0.0.1:0, or use ottla run',
-    );
+  for (const [name, value] of Object.entries({ faults, turbulence, 'sign-in': flags.signIn }))
+    if (value !== undefined) refuse(`--${name}`, 'is for tests: add --control 127.0.0.1:0, or use ottla run');
   return { ...(options as Omit<typeof options, keyof KitFlags>), mode: 'server' };
 }
 
@@ -113,6 +112,7 @@ function withMode(
 function refuseLoneFlags(flags: StartFlags): void {
   const { compose, withServices, brokerPort } = flags;
   if (withServices === true && compose === undefined) refuse('--with-services', 'needs --compose');
+  if (flags.signIn === 'none' && flags.secure !== undefined) refuse('--secure', 'cannot be used with the sign-in none');
   if (flags.build === true && withServices !== true) refuse('--build', 'needs --with-services');
   if (brokerPort !== undefined && (flags.control === undefined || brokerPort.length !== flags.brokers))
     refuse('--broker-port', 'needs --control, and must be given once for each of --brokers');

@@ -17,6 +17,31 @@ export const SUPER_USER = 'admin';
 /** Fits the integers of the packages for other languages. */
 export const MAX_TURBULENCE_SEED = 2 ** 31 - 1;
 
+/** `tls` has no user, and `mtls` is a client's certificate. */
+export const SIGN_IN_WAYS = [
+  'none',
+  'tls',
+  'plain',
+  'scram-sha-256',
+  'scram-sha-512',
+  'oauthbearer',
+  'mtls',
+  'aws-msk-iam',
+] as const;
+export type SignInWay = (typeof SIGN_IN_WAYS)[number];
+
+/** The values of each axis. */
+export type Matrix = ReadonlyMap<string, readonly string[]>;
+/** One value of each axis. */
+export type Cell = Readonly<Record<string, string>>;
+
+/** What a run in a matrix gets from the process that reports all cells. */
+export interface CellOfRun {
+  readonly values: Cell;
+  /** Gets a line for each thing that the cell has not tested. */
+  readonly notesFile: string;
+}
+
 /** The address of the control API, with the token that its requests need. */
 export interface ControlEndpoint extends HttpAddress {
   readonly token?: string | undefined;
@@ -136,6 +161,8 @@ interface NodeFlags {
   readonly acls?: boolean;
   /** The user in the settings that `secure` writes for clients. */
   readonly user?: string;
+  /** Only for tests. Each way but `none` implies `secure`. */
+  readonly signIn?: SignInWay | undefined;
   /** Set by the entry point of the container image, to a mounted `server.properties` if there is one. */
   readonly image?: string | true;
   readonly writeProperties?: string;
@@ -151,6 +178,11 @@ export interface KitFlags extends FindingFlags {
   readonly faults?: string;
   /** False with `--no-client-variables` of `ottla run`. */
   readonly clientVariables?: boolean;
+  /** False with `--no-matrix` of `ottla run`. */
+  readonly matrix?: Matrix | false;
+  readonly cell?: CellOfRun;
+  /** Gets the counts of requests and errors, for `--coverage`. */
+  readonly countsFolder?: string | undefined;
 }
 
 interface TestClusterFlags {

@@ -21,20 +21,49 @@ export interface TestLogger {
   error(message: string, fields?: Readonly<Record<string, unknown>>): void;
 }
 
-/** Credentials for `security: true`. Options of kafkajs: `ssl: hasTls && { ca }, sasl: { mechanism, username, password }`. */
-export interface TestSecurity {
-  /** `plain`, unless `sasl.enabled.mechanisms` leaves it out. */
-  readonly mechanism: 'plain' | 'scram-sha-256' | 'scram-sha-512';
-  /** False with `security.inter.broker.protocol=SASL_PLAINTEXT`. */
-  readonly hasTls: boolean;
-  /** A super user, unless `cluster.user` names another. */
+/** The ways of signing in (docs/testing/sign-in.md). `tls` has no user, and `mtls` is a client's certificate. */
+export type SignInWay = 'tls' | 'plain' | 'scram-sha-256' | 'scram-sha-512' | 'oauthbearer' | 'mtls' | 'aws-msk-iam';
+
+/** The option `sasl` of kafkajs, for a password. */
+export type KafkajsPassword = { readonly username: string; readonly password: string } & (
+  | { readonly mechanism: 'plain' }
+  | { readonly mechanism: 'scram-sha-256' }
+  | { readonly mechanism: 'scram-sha-512' }
+);
+
+/** What a client shows to the broker. */
+export interface TestCredentials {
+  /** A super user, unless `cluster.user` names another. Also the client id of `oauthbearer`, and the access key id of `aws-msk-iam`. */
   readonly username: string;
+  /** Also the client secret, and the secret access key. */
   readonly password: string;
   /** The CA certificate that clients must trust, PEM. */
   readonly ca: string;
-  /** Key and certificate of a client, for `ssl.client.auth`, PEM. */
+  /** Key and certificate of a client, for `mtls` and `ssl.client.auth`, PEM. */
   readonly key: string;
   readonly cert: string;
+  /** A signed token, with `oauthbearer`. */
+  readonly token: string | undefined;
+  /** For `new Kafka({ brokers, ...kafkajs })`. With `aws-msk-iam`, `sasl` needs a library of Amazon. */
+  readonly kafkajs: {
+    readonly ssl: false | { readonly ca: string; readonly key?: string; readonly cert?: string };
+    readonly sasl?:
+      | KafkajsPassword
+      | { readonly mechanism: 'oauthbearer'; readonly oauthBearerProvider: () => Promise<{ value: string }> };
+  };
+}
+
+/** The credentials of a broker with the option `security`. */
+export interface TestSecurity extends TestCredentials {
+  readonly signIn: SignInWay;
+  /** For the ways with a password: `plain`, unless `security` or `sasl.enabled.mechanisms` leaves it out. */
+  readonly mechanism: 'plain' | 'scram-sha-256' | 'scram-sha-512';
+  /** False with `security.inter.broker.protocol=SASL_PLAINTEXT`. */
+  readonly hasTls: boolean;
+  /** With `oauthbearer`: an endpoint for the client credentials grant. The scope `expired` gets an expired token. */
+  readonly tokenUrl: string | undefined;
+  /** With these, the sign-in fails: a wrong password, an expired token, or a certificate of another authority. */
+  readonly wrong: TestCredentials;
 }
 
 /** Releases of Apache Kafka that a broker can imitate. */
@@ -68,10 +97,10 @@ export interface TestBrokerOptions extends Contents {
   /** Serves the control API on a free port, so that tests in other processes can call `attachBroker`. The default is false. */
   readonly control?: boolean;
   /**
-   * Requires TLS and a password. `broker.security` contains the generated certificates and credentials for clients; `users` can
-   * also sign in, with PLAIN or SCRAM. The default is false.
+   * `true` requires TLS and a password, and a word requires that way of signing in. `broker.security` contains the generated
+   * certificates and credentials for clients; `users` can also sign in. The default is false.
    */
-  readonly security?: boolean;
+  readonly security?: boolean | SignInWay | 'none';
   /** JSON or YAML files with `topics`, `records`, `users` and `groups`, in the form of these options. */
   readonly files?: readonly string[];
   /**
@@ -122,7 +151,7 @@ export interface BrokerClock {
 }
 
 export interface TestBroker extends RecordMethods, WaitMethods, FindingMethods, TurbulenceMethods {
-  /** Defined with `security: true`. */
+  /** Defined with the option `security`. */
   readonly security: TestSecurity | undefined;
   readonly port: number;
   /** `host:port` of each broker, as kafkajs takes them: `new Kafka({ brokers: broker.addresses })`. */

@@ -38,10 +38,12 @@ export interface FaultFilter {
   readonly seed?: number;
 }
 
-/** The effect on the selected requests. `delay` and `throttle` can be combined with all other effects except `disk`. */
+/** The effect on the selected requests. `delay` and `throttle` can be combined with all other effects except `disk` and `corrupt`. */
 export interface FaultEffect {
   /** Responds with this error of Kafka, by name or number, without handling the request. */
   readonly error?: string | number;
+  /** With `error`: the broker handles the request first, so a write is stored although the client gets the error. */
+  readonly handled?: boolean;
   /** Real time to wait before anything else, such as `'2 s'` or milliseconds. */
   readonly delay?: string | number;
   /** Closes the connection instead of responding: before or after the request is handled. */
@@ -54,6 +56,8 @@ export interface FaultEffect {
   readonly throttle?: string | number;
   /** Limits a Fetch response to this many bytes of records. Its first batch is always whole, so 1 returns one batch. */
   readonly maxBytes?: number;
+  /** Gives the first batch of a Fetch or ShareFetch response a wrong checksum. Only responses with records count, and the log stays whole. */
+  readonly corrupt?: true;
   /**
    * Happens just before the request is handled: its partitions get other leaders, its coordinator moves, or its member is removed
    * from its group. Where no other broker can take over, the request gets the error that follows from a move.
@@ -73,7 +77,10 @@ export type FaultRule = FaultFilter & FaultEffect;
 /** Returns the effect on a request, or nothing. `topic` and `partition` limit an error to a part of it. Must not be async. */
 export type FaultDecision = (
   request: FaultRequest,
-) => (Omit<FaultEffect, 'disk' | 'remoteStorage'> & Pick<FaultFilter, 'topic' | 'partition'>) | false | undefined;
+) =>
+  | (Omit<FaultEffect, 'disk' | 'remoteStorage' | 'corrupt'> & Pick<FaultFilter, 'topic' | 'partition'>)
+  | false
+  | undefined;
 
 /** An active fault rule. */
 export interface Fault {

@@ -103,6 +103,7 @@ export class Kit {
       this.#initial = await this.save();
       this.#startFaults();
       await this.#startProxy();
+      await nodes.settings.tokens?.open(this);
       return this;
     } catch (error) {
       await nodes.stop();
@@ -203,7 +204,7 @@ export class Kit {
     const stopped = this.nodes.stop();
     this.traffic.faults.end();
     this.activity.changed();
-    await Promise.all([stopped, ...this.consoles.map((each) => each.close())]);
+    await Promise.all([stopped, this.nodes.settings.tokens?.close(this), ...this.consoles.map((each) => each.close())]);
     if (mistake !== undefined) throw mistake;
   }
 

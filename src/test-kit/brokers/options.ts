@@ -1,8 +1,22 @@
 /** Translates the options of `startBroker` and `startCluster` for the planner, which names them in its messages. */
 import * as v from 'valibot';
 import { MAX_PORT, silentLogger } from '../../base/index.ts';
-import { hasContents, MAX_CONTROLLERS, prepareStart, readStartPlan, surroundingRun } from '../../start/launch/index.ts';
-import { clusterOf, MAX_BROKERS, resolveStart, type StartFlags } from '../../start/settings/index.ts';
+import {
+  hasContents,
+  MAX_CONTROLLERS,
+  prepareStart,
+  readStartPlan,
+  surroundingRun,
+  withCellOfRun,
+} from '../../start/launch/index.ts';
+import {
+  clusterOf,
+  MAX_BROKERS,
+  resolveStart,
+  SIGN_IN_WAYS,
+  withoutSignIn,
+  type StartFlags,
+} from '../../start/settings/index.ts';
 import { imitationConfigs } from '../../server/index.ts';
 import {
   about,
@@ -24,7 +38,7 @@ import {
 import { metricsConfigs } from '../../metrics/index.ts';
 import { registryConfigs } from '../../schemas/registry/index.ts';
 import { contentsProperties, readAllContents, usersOf } from '../../operations/contents/index.ts';
-import type { ClusterSettings, Contents, TestBrokerOptions, TestClusterOptions } from '../api/index.ts';
+import type { Contents, TestBrokerOptions, TestClusterOptions } from '../api/index.ts';
 import { secure } from '../nodes/security.ts';
 import type { KitSettings } from '../nodes/settings.ts';
 import { seedOf } from '../turbulence/turbulence.ts';
@@ -45,7 +59,7 @@ const brokerProperties = {
   schemaRegistry: boolean,
   proxy: boolean,
   control: boolean,
-  security: boolean,
+  security: v.union([boolean, v.picklist(SIGN_IN_WAYS)]),
   files: listOf(text),
   stampRecords: boolean,
   turbulence: anyObject,
@@ -88,23 +102,29 @@ async function settingsOf(options: TestClusterOptions, schema: Schema, defaultBr
   const { files = [], logger = silentLogger, turbulence } = options;
   const stated = Object.entries(options).filter(([name]) => name in contentsProperties);
   const all = await readAllContents([...files, Object.fromEntries(stated)]);
-  const cluster = options.security === false ? withoutSignIn(clusterOf(all)) : clusterOf(all);
+  // The keys of a test are in memory, so the planner does not get these two.
+  const {
+    signIn: way,
+    secure: isSecure,
+    ...flags
+  } = withCellOfRun(flagsOf(options), clusterOf(all), defaultBrokers !== undefined);
+  const cluster = way === undefined ? clusterOf(all) : withoutSignIn(clusterOf(all), way);
   const contents = all.filter(hasContents);
-  const given = propertiesOf({ ...cluster.config, ...options.config });
+  const given = new Map([...propertiesOf(cluster.config), ...(flags.config ?? [])]);
   const { signIn, credentials } =
-    (options.security ?? cluster.secure) === true
-      ? await secure({ given, users: usersOf(contents), user: cluster.user })
+    way !== 'none' && (way ?? isSecure ?? cluster.secure)
+      ? await secure({ given, users: usersOf(contents), user: cluster.user }, way)
       : {};
   if (signIn !== undefined) contents.push({ users: { ...signIn.users, [signIn.username]: signIn.password } });
   // The keys of a test are in memory, so its authorizer is turned on as ACLs do it.
   if (cluster.acls === true && credentials !== undefined) contents.push({ acls: [] });
   const warnings = { ...silentLogger, warn: (message: string) => warn(logger, message) };
-  const brokers = defaultBrokers && (cluster.brokers ?? defaultBrokers);
+  const brokers = flags.brokers ?? (defaultBrokers && (cluster.brokers ?? defaultBrokers));
   const rules = [
     ...contents.map((each) => ({ ...each, cluster: {} })),
     { cluster: { ...cluster, secure: false, acls: false, ...(options.strict === false && { strict: false }) } },
   ];
-  const resolved = resolveStart(flagsOf(options, brokers), 'kit', rules, warnings.warn);
+  const resolved = resolveStart({ ...flags, brokers }, 'kit', rules, warnings.warn);
   const plan = await readStartPlan(resolved, {
     logger: warnings,
     variables: {},
@@ -117,17 +137,15 @@ async function settingsOf(options: TestClusterOptions, schema: Schema, defaultBr
   if (turbulence !== undefined && turbulenceSeed !== turbulence.seed)
     warn(logger, `turbulence has the random seed ${turbulenceSeed}`);
   const proxy = (options.proxy ?? resolved.proxyPort !== undefined) ? ANY_LOCAL_PORT : undefined;
-  return { settings: { ...plan, logger, security: credentials, turbulenceSeed, proxy }, contents: contents.splice(0) };
-}
-
-function withoutSignIn({ user: _, config = {}, ...cluster }: ClusterSettings): ClusterSettings {
-  const kept = Object.entries(config).filter(([name]) => !cluster.secure || !/^(sasl|ssl|security)\./.test(name));
-  return { ...cluster, config: Object.fromEntries(kept) };
+  return {
+    settings: { ...plan, logger, security: credentials, tokens: signIn?.tokens, turbulenceSeed, proxy },
+    contents: contents.splice(0),
+  };
 }
 
 /** Like the flags with which the packages for other languages start a broker. */
-function flagsOf(options: TestClusterOptions, defaultBrokers: number | undefined): StartFlags {
-  const { as, dataDir, from, brokers = defaultBrokers, controllers, remoteStorage = false } = options;
+function flagsOf(options: TestClusterOptions): StartFlags {
+  const { as, dataDir, from, brokers, controllers, security, remoteStorage = false } = options;
   const port = Number(options.port ?? 0);
   check(between(0, MAX_PORT), port, 'port');
   const config = propertiesOf(options.config);
@@ -140,6 +158,7 @@ function flagsOf(options: TestClusterOptions, defaultBrokers: number | undefined
   const hasOwnListeners = listeners !== undefined && (port === 0 || listeners.includes(`:${port}`));
   return {
     ...(!hasOwnListeners && { host: ANY_LOCAL_PORT.host, port }),
+    ...(security === true ? { secure: true } : { signIn: security === false ? 'none' : security }),
     as,
     strict: options.strict === true || undefined,
     config,

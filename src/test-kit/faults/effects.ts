@@ -22,6 +22,7 @@ import type { Exchange, TopicNames } from '../../observing/index.ts';
 import { errorScope } from './error-scope.ts';
 import { errorCodeOf } from './fault-checks.ts';
 import { isAt, withTopicsOf, partitionsIn, withErrors, withPartitions, type TopicPartition } from './partitions.ts';
+import { isOfSignIn } from './selecting.ts';
 import { failShareFetch } from './share-fetches.ts';
 
 type Struct = Readonly<Record<string, unknown>>;
@@ -76,6 +77,19 @@ function fail(
   const errorCode = errorCodeOf(rule.error ?? 0);
   const fails = (at: TopicPartition): boolean => isAt(rule, at);
   const scope = errorScope(rule, api.name);
+  // Apache Kafka closes the connection after a failed sign-in.
+  if (isOfSignIn(api.name))
+    return {
+      ...answered(exchange, errorResponse(api, version, {}, { errorCode, errorMessage: 'a fault of the test' })),
+      closing: CLOSED,
+    };
+  if (rule.handled === true)
+    return run((reply) => {
+      if (scope === 'request') return errorResponse(api, version, body ?? {}, errorCode);
+      return (rule.topic ?? rule.partition) === undefined
+        ? failedRequest(exchange, errorCode)
+        : withErrors(reply, names, errorCode, rule);
+    });
   if (scope === 'request') return answered(exchange, throttled(errorResponse(api, version, body ?? {}, errorCode)));
   if (scope === 'partitions' && READS_OFFSETS.has(api.name) && partitions.length > 0)
     return run((reply) => withErrors(reply, names, errorCode, rule));

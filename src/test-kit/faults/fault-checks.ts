@@ -31,6 +31,7 @@ const EXCLUSIVE: readonly (keyof FaultEffect)[] = [
   'truncate',
   'answer',
   'maxBytes',
+  'corrupt',
   'event',
   'disk',
   'remoteStorage',
@@ -42,6 +43,7 @@ const OF_MEMBERS = ['OffsetCommit', 'TxnOffsetCommit', 'Heartbeat', 'ConsumerGro
 /** The APIs that an effect can change. */
 const APIS_OF = {
   maxBytes: ['Fetch'],
+  corrupt: ['Fetch', 'ShareFetch'],
   leaderMoves: ['Produce', 'Fetch', 'ListOffsets'],
   coordinatorMoves: [...OF_MEMBERS, ...OF_TRANSACTIONS],
   memberExpires: OF_MEMBERS,
@@ -75,7 +77,9 @@ function checkEffect(rule: FaultRule): void {
   const chosen = [api ?? []].flat().map(apiCalled);
   if (error !== undefined) errorCodeOf(error);
   for (const duration of [delay, throttle]) if (duration !== undefined) milliseconds(duration);
-  const limited = rule.maxBytes === undefined ? rule.event : 'maxBytes';
+  if (rule.handled === true && error === undefined) throw new Error('a fault with handled needs an error');
+  if (rule.corrupt && effects.length > 1) throw new Error('a fault with corrupt can have no other effect');
+  const limited = (['maxBytes', 'corrupt'] as const).find((name) => rule[name] !== undefined) ?? rule.event;
   if (limited !== undefined && (api === undefined || chosen.some(({ name }) => !APIS_OF[limited].includes(name))))
     throw new Error(`a fault with ${limited} needs the api ${APIS_OF[limited].join(' or ')}`);
   if (typeof answer === 'object') checkAnswer(answer, chosen);

@@ -4,6 +4,7 @@ import {
   about,
   anyJson,
   between,
+  boolean,
   closedObject,
   duration,
   integer,
@@ -25,6 +26,7 @@ const effect = {
   topic: text,
   partition: between(0, MAX_PARTITION),
   error: about('The name or number of an error of Kafka', v.union([text, integer])),
+  handled: about('With error: the request is handled first', boolean),
   delay: duration,
   close: v.picklist(['before', 'after']),
   truncate: about('Sends only this many bytes of the response', whole),
@@ -50,6 +52,7 @@ export const faultRule = {
   probability: v.pipe(number, v.minValue(0), v.maxValue(1, 'from 0 to 1')),
   seed: number,
   ...effect,
+  corrupt: about('Gives a fetched batch a wrong checksum', v.literal(true)),
   disk: v.picklist(['read', 'write', 'sync']),
   remoteStorage: v.picklist(['unreachable', 'denied', 'full', 'slow', 'absent', 'damaged']),
 } satisfies PropertiesOf<Omit<FaultRule, 'when'>>;

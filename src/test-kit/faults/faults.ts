@@ -16,6 +16,7 @@ import { groupsIn, isAt, partitionsIn, type TopicPartition } from './partitions.
 import { isIn, obstacleTo } from './selecting.ts';
 import { ShareFetches } from './share-fetches.ts';
 import { selectsOperation, storeFaultOf } from './store-faults.ts';
+import { withWrongChecksum } from './wrong-checksums.ts';
 import { apiCalled } from './fault-checks.ts';
 
 interface RuleSource {
@@ -173,14 +174,18 @@ export class Faults {
   /** Applies the first fault that matches. */
   intercept(nodeId: number, given: Exchange, runGiven: RunRequest): BegunRequest {
     const shareFetch = this.#shareFetches.read(given, runGiven);
-    const { exchange, run } = shareFetch ?? { exchange: given, run: unlessBehindDropped(given, runGiven) };
+    const { exchange, run: runWhole } = shareFetch ?? { exchange: given, run: unlessBehindDropped(given, runGiven) };
     // Fetch requests are read even without faults, because a later one can affect the partitions of an existing fetch session.
     const fetch = exchange.bodyOf(Fetch.request);
     const fetched = fetch ? this.#fetched.of(exchange.connection, fetch) : shareFetch?.partitions;
     if (fetched !== undefined) this.#longPolls.note(nodeId, exchange, fetched);
     const source = this.#options.turbulence();
     const turbulence = source?.isOn === true ? source : undefined;
-    if (this.#active.size === 0 && turbulence === undefined) return run();
+    if (this.#active.size === 0 && turbulence === undefined) return runWhole();
+    const damages = fetched !== undefined && [...this.#active].some(({ rule }) => rule.corrupt);
+    const run = damages
+      ? withWrongChecksum(exchange, this.#options.names, (filled) => this.#toDamage(nodeId, exchange, filled), runWhole)
+      : runWhole;
     const partitions = fetched ?? partitionsIn(exchange.body, this.#options.names);
     const begun = this.#applyFirst(this.#active, { nodeId, exchange, partitions }, run);
     if (begun !== undefined) return begun;
@@ -190,13 +195,27 @@ export class Faults {
     return this.#begin(rule, { nodeId, exchange, partitions }, run);
   }
 
+  /** The partition whose first batch gets a wrong checksum. */
+  #toDamage(nodeId: number, exchange: Exchange, filled: readonly TopicPartition[]): TopicPartition | undefined {
+    const request = requestOf(nodeId, exchange, filled);
+    for (const fault of this.#active) {
+      const rule =
+        fault.rule.corrupt && fault.selects(nodeId, exchange, filled) && this.#ruleOf(fault, request, filled);
+      if (!rule) continue;
+      this.#options.activity.changed();
+      this.#options.onChange?.(rule, request, false);
+      return filled.find((at) => isAt(rule, at));
+    }
+    return undefined;
+  }
+
   /** Undefined if none of the faults changes the request. */
   #applyFirst(faults: Iterable<ActiveFault>, request: Intercepted, run: RunRequest): BegunRequest | undefined {
     const { nodeId, exchange, partitions } = request;
     for (const fault of faults) {
       // A fault for a topic's leader must not fail the request for a group's offsets, which clients would not retry.
       const visible = fault.rule.api === undefined && groupsIn(exchange.body).length > 0 ? [] : partitions;
-      if (!fault.selects(nodeId, exchange, visible)) continue;
+      if (fault.rule.corrupt || !fault.selects(nodeId, exchange, visible)) continue;
       const rule = this.#ruleOf(fault, requestOf(nodeId, exchange, visible), partitions);
       if (rule === undefined) continue;
       this.#options.activity.changed();

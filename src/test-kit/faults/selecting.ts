@@ -19,6 +19,8 @@ const FIELDS = {
   ],
 };
 
+export const isOfSignIn = (api: string): boolean => api === 'SaslHandshake' || api === 'SaslAuthenticate';
+
 /** Whether a file is in a partition folder that the rule selects, such as `orders-0`. */
 export function isIn(path: string, { topic, partition }: FaultRule): boolean {
   if (topic === undefined && partition === undefined) return true;
@@ -38,7 +40,8 @@ export const selectsAny = (rule: FaultRule, partitions: readonly TopicPartition[
 export function matches(rule: FaultRule, exchange: Exchange, partitions: readonly TopicPartition[]): boolean {
   const { api, version, clientId, group, transactionalId } = rule;
   if (api !== undefined && ![api].flat().includes(exchange.api.name)) return false;
-  if (version !== undefined && version !== exchange.version) return false;
+  if (api === undefined && (rule.handled ?? rule.throttle) !== undefined && isOfSignIn(exchange.api.name)) return false;
+  if (version !== undefined && version !== exchange.version && version !== exchange.sentVersion) return false;
   if (clientId !== undefined && !fitsName(clientId, exchange.clientId)) return false;
   if (!selectsAny(rule, partitions)) return false;
   if (group !== undefined && !names(exchange.body, group, FIELDS.group)) return false;
@@ -46,12 +49,16 @@ export function matches(rule: FaultRule, exchange: Exchange, partitions: readonl
 }
 
 /** Why the rule can select no request of this API; undefined if it can. */
-export function obstacleTo(rule: FaultRule, { name, request, listeners }: Api): string | undefined {
+export function obstacleTo(rule: FaultRule, { name, request, response, listeners }: Api): string | undefined {
   if (!listeners.includes('broker')) return `clients send no request of ${name} to a broker`;
   const [lowest, highest] = request.versions;
   const { version = lowest } = rule;
   if (version < lowest || version > highest)
     return `a fault can select the versions ${lowest} to ${highest} of ${name}, not ${version}`;
+  if (rule.handled === true && isOfSignIn(name)) return `${name} stores nothing: remove handled`;
+  const throttlesSince = response.shape['throttleTimeMs']?.spec.since ?? Infinity;
+  if (rule.throttle !== undefined && (rule.version ?? highest) < throttlesSince)
+    return `a response of ${name} has no throttle time${throttlesSince > highest ? '' : ` before version ${throttlesSince}`}`;
   const present = { ...request.shape, ...request.shape['groups']?.spec.element?.spec.shape };
   const [filter] =
     Object.entries(FIELDS).find(

@@ -1,11 +1,21 @@
 import { systemClock, systemRandom } from '../../base/index.ts';
-import type { TestSecurity } from '../api/index.ts';
-import { signInOf, type SignIn, type SignInWishes } from '../../start/launch/index.ts';
+import type { KafkajsPassword, TestCredentials, TestSecurity } from '../api/index.ts';
+import {
+  hasPassword,
+  signInBy,
+  signInOf,
+  type Proof,
+  type SignIn,
+  type SignInWishes,
+} from '../../start/launch/index.ts';
 
 const USER = 'test';
 
-/** Makes keys and a password, and the configs of a listener with SASL. */
-export async function secure(wishes: SignInWishes): Promise<{ signIn: SignIn; credentials: TestSecurity }> {
+/** Makes keys and a password, and the configs of a listener. @param way undefined for all mechanisms with a password */
+export async function secure(
+  wishes: SignInWishes,
+  way: SignIn['way'] | undefined,
+): Promise<{ signIn: SignIn; credentials: TestSecurity }> {
   const { users } = wishes;
   const { newSecurity } = await import('../../security/authentication/certificates/index.ts');
   const password = users[USER] ?? systemRandom.bytes(18).toString('base64url');
@@ -20,15 +30,29 @@ export async function secure(wishes: SignInWishes): Promise<{ signIn: SignIn; cr
     ['ssl.keystore.certificate.chain', server.certificatePem],
     ['ssl.truststore.certificates', authority.certificatePem],
   ] as const;
-  const signIn = signInOf(new Map(added), { username: USER, password }, users, wishes);
+  const parameters = [new Map(added), { username: USER, password }, users, wishes] as const;
+  const signIn = way === undefined ? signInOf(...parameters) : await signInBy(way, ...parameters);
+  const hasTls = signIn.protocol !== 'SASL_PLAINTEXT';
+  const mechanism = signIn.mechanism.toLowerCase() as Lowercase<SignIn['mechanism']>;
+  const credentialsOf = (proof: Proof): TestCredentials => {
+    const { username, password: secret, token, ca = authority.certificatePem } = proof;
+    const { key = client.keyPem, cert = client.certificatePem } = proof;
+    const ofPassword = hasPassword(signIn) && { sasl: { mechanism, username, password: secret } as KafkajsPassword };
+    const ofToken = token !== undefined && {
+      sasl: { mechanism: 'oauthbearer', oauthBearerProvider: async () => ({ value: token }) } as const,
+    };
+    const kafkajs = { ssl: hasTls && { ca, ...(proof.key !== undefined && { key, cert }) }, ...ofPassword, ...ofToken };
+    return { username, password: secret, ca, key, cert, token, kafkajs };
+  };
   const credentials = {
-    mechanism: signIn.mechanism.toLowerCase() as Lowercase<SignIn['mechanism']>,
-    hasTls: signIn.protocol === 'SASL_SSL',
-    username: signIn.username,
-    password: signIn.password,
-    ca: authority.certificatePem,
-    key: client.keyPem,
-    cert: client.certificatePem,
+    ...credentialsOf(signIn),
+    signIn: signIn.way,
+    mechanism,
+    hasTls,
+    wrong: credentialsOf(signIn.wrong ?? { username: signIn.username, password: 'wrong-password' }),
+    get tokenUrl() {
+      return signIn.tokens?.url;
+    },
   };
   return { signIn, credentials };
 }

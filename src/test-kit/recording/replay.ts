@@ -56,6 +56,8 @@ export async function replay(frames: readonly RecordedFrames[], to: Address): Pr
       const exchange = Exchange.of(request);
       // The client may have closed the connection during a long poll, or a fault rule may have prevented the answer.
       if (exchange?.body === undefined || answer === undefined) continue;
+      // The sign-in cannot go on without its secrets.
+      if (exchange.api.name.startsWith('Sasl')) continue;
       const earlier = sent.filter((each) => each.connection === connection || each.answeredMs < atMs + CLOCK_STEP_MS);
       await Promise.all(earlier.map(({ done }) => done));
       const opening = connections.get(connection) ?? Channel.open(to);

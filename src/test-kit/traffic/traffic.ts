@@ -7,7 +7,7 @@ import type { StoreFault, StoreOperation } from '../../adapters/object-store/ind
 import type { Interceptor, RunRequest } from '../../server/index.ts';
 import type { Events } from '../faults/events.ts';
 import { Faults, type FaultsOptions } from '../faults/faults.ts';
-import { Exchange, Findings, GroupHistory, type Account } from '../../observing/index.ts';
+import { Counts, Exchange, Findings, GroupHistory, type Account } from '../../observing/index.ts';
 import { warn } from '../../input/index.ts';
 import type { BrokerHooks } from '../nodes/broker-node.ts';
 import type { Nodes } from '../nodes/nodes.ts';
@@ -16,6 +16,7 @@ import { Recorder } from '../recording/recorder.ts';
 import { testName } from '../access/test-runner.ts';
 import type { Activity } from '../access/waiting.ts';
 import type { Turbulence } from '../turbulence/turbulence.ts';
+import { countedRequests } from './counted-requests.ts';
 import { EmptyReads } from './empty-reads.ts';
 import type { Hunter } from './hunter.ts';
 import { observedNodes } from './observed-nodes.ts';
@@ -59,6 +60,8 @@ export class Traffic implements BrokerHooks {
   readonly #activity: Activity;
   readonly #observers: readonly Observer[];
   readonly #isCluster: boolean;
+  /** Undefined without `--coverage`. */
+  readonly #counts: Counts | undefined;
   readonly #hunter: Hunter | undefined;
 
   constructor({ settings, activity, events, clock, image, usedProducerIds, nodes, hunter }: TrafficOptions) {
@@ -67,6 +70,8 @@ export class Traffic implements BrokerHooks {
     const names = (topicId: string): string | undefined => image()?.topics.byId(topicId)?.name;
     const nodeIds = brokers.map((broker) => broker.config.get('node.id'));
     this.run = hunter === undefined ? surroundingRun() : undefined;
+    const countsFolder = settings.countsFolder ?? this.run?.countsFolder;
+    this.#counts = countsFolder === undefined ? undefined : Counts.in(countsFolder);
     this.recorder = new Recorder(clock);
     this.history = new GroupHistory(clock, config.get('group.initial.rebalance.delay.ms'));
     this.returning = new ReturningClients(logger);
@@ -140,6 +145,7 @@ export class Traffic implements BrokerHooks {
         this.faults.intercept(nodeId, exchange, next),
       );
     });
-    return this.recorder.recorded(observed, this.#isCluster ? nodeId : undefined);
+    const counted = this.#counts === undefined ? observed : countedRequests(this.#counts, observed);
+    return this.recorder.recorded(counted, this.#isCluster ? nodeId : undefined);
   }
 }

@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime, timedelta
+from pathlib import Path
 from typing import TYPE_CHECKING, Any, Literal, NamedTuple
 
 from ._calls import raise_if_cancelled
@@ -13,7 +14,7 @@ from ._control import BLOCKED, ConditionError, Control, OttlaError, is_in_event_
 from ._findings import Finding, finding
 from ._process import Process
 from ._records import Encoder, Predicates, is_list
-from ._security import Security, client_settings
+from ._security import read_security
 from ._turbulence import Turbulence, turbulence_of
 from ._unchecked import unchecked
 from ._values import (
@@ -104,14 +105,10 @@ class Broker(ModuleNames):
         self.proxy_url: str | None = overview.get("proxyUrl")
         self.missing: list[str] = overview["missing"]
         """The APIs and versions of `release` that Ottla does not have."""
-        settings = {} if process.keys is None else client_settings(process.keys)
+        self.security = None if process.keys is None else read_security(Path(process.keys), self.bootstrap_servers)
+        settings = {} if self.security is None else self.security.client_config
         self.client_config = {**settings, "bootstrap.servers": self.bootstrap_servers}
         """What a client of confluent-kafka needs to connect, also with `security`."""
-        self.security = (
-            Security(settings["sasl.username"], settings["sasl.password"], settings["ssl.ca.location"])
-            if settings
-            else None
-        )
 
     def __enter__(self) -> Broker:
         return self
@@ -343,12 +340,14 @@ class Broker(ModuleNames):
         probability: float | None = None,
         seed: int | None = None,
         error: str | int | None = None,
+        handled: bool | None = None,
         delay: Duration | None = None,
         close: Literal["before", "after"] | None = None,
         truncate: int | None = None,
         answer: Literal[False] | Mapping[str, Any] | None = None,
         throttle: Duration | None = None,
         max_bytes: int | None = None,
+        corrupt: Literal[True] | None = None,
         event: Literal["leaderMoves", "coordinatorMoves", "memberExpires"] | None = None,
         disk: Literal["read", "write", "sync"] | None = None,
         remote_storage: Literal["unreachable", "denied", "full", "slow", "absent", "damaged"] | None = None,
@@ -368,12 +367,14 @@ class Broker(ModuleNames):
             "probability": probability,
             "seed": seed,
             "error": error,
+            "handled": handled,
             "delay": delay,
             "close": close,
             "truncate": truncate,
             "answer": answer,
             "throttle": throttle,
             "maxBytes": max_bytes,
+            "corrupt": corrupt,
             "event": event,
             "disk": disk,
             "remoteStorage": remote_storage,

@@ -2,11 +2,14 @@
 
 import os
 from collections.abc import Callable, Iterable, Mapping, Set
-from typing import Any
+from typing import Any, get_args
+
+from ._security import SignIn
 
 # Text from an environment variable.
 _TRUE = ("true", "yes", "on", "1")
 _FALSE = ("false", "no", "off", "0", "none")
+_WAYS = get_args(SignIn.__value__)
 
 
 def _is_switch(value: object) -> bool:
@@ -47,7 +50,7 @@ OPTIONS: Mapping[str, tuple[str, Callable[[Any], bool]]] = {
     "contents": ("a path or a list of paths", lambda it: _is_path(it) or _is_list(it)),
     "schema_registry": ("True or False", _is_switch),
     "proxy": ("True or False", _is_switch),
-    "security": ("True or False", _is_switch),
+    "security": (f"True, False or one of {', '.join(_WAYS)}", lambda it: it in _WAYS or _is_switch(it)),
     "remote_storage": ("True, False, a folder or s3://bucket/prefix", _is_store),
     "release": ('text such as "2.8"', lambda it: it is None or isinstance(it, str) or str(it)[:1].isdigit()),
     "strict": ("True or False", _is_switch),

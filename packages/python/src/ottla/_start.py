@@ -3,12 +3,13 @@
 import json
 import os
 from collections.abc import Sequence
-from typing import Literal
+from typing import Literal, get_args
 
 from ._broker import Broker, topic_json
 from ._control import Control
 from ._options import check_options
 from ._process import Process
+from ._security import SignIn
 from ._unmocked import real_files
 from ._values import Configs, Topic
 
@@ -24,7 +25,7 @@ def start(
     contents: _Path | Sequence[_Path] = (),
     schema_registry: bool = False,
     proxy: bool = False,
-    security: bool = False,
+    security: bool | SignIn = False,
     remote_storage: bool | _Path = False,
     release: str | None = None,
     strict: bool = False,
@@ -42,7 +43,8 @@ def start(
         config: broker configs of Apache Kafka.
         contents: JSON files with topics, records, users and groups, to which `reset` returns.
         proxy: starts the HTTP proxy, whose address is `proxy_url` of the broker.
-        security: requires TLS and a password, which `client_config` and `security` of the broker have.
+        security: True requires TLS and a password, and a word such as "mtls" that way of signing in.
+            `client_config` and `security` of the broker have what clients need.
         remote_storage: for tiered topics: True for one in memory, a folder, or s3://bucket/prefix.
         release: offers the APIs of an older Apache Kafka, such as "2.8".
         strict: turns off the intended differences from Apache Kafka.
@@ -76,7 +78,9 @@ def start(
         words.append("--strict")
     if turbulence is not None:
         words.append(f"--turbulence={turbulence}")
-    process = Process([*words, *flags], is_secure=security)
+    if is_word := security in get_args(SignIn.__value__):
+        words.append(f"--sign-in={security}")
+    process = Process([*words, *flags], is_secure=bool(security) and not is_word)
     try:
         with real_files():
             broker = Broker(process, Control(process.control_port, process.ended))

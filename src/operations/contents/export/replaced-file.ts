@@ -28,7 +28,10 @@ export function withKeptSettings(earlier: ClusterSettings, exported: ClusterSett
 
 /** Of a file, not of a cluster. @param hasNewRecords then the offsets of groups mean nothing either */
 export const keptParts = (earlier: Contents, hasNewRecords: boolean): Contents =>
-  only(earlier, (name) => /^(users$|\$schema$|x-)/.test(name) || (!hasNewRecords && /^(records|groups)$/.test(name)));
+  only(
+    earlier,
+    (name) => /^(users$|matrix$|\$schema$|x-)/.test(name) || (!hasNewRecords && /^(records|groups)$/.test(name)),
+  );
 
 const namesIn = ({
   cluster,

@@ -18,8 +18,15 @@ import {
   type Schema,
 } from '../../../input/index.ts';
 import { RELEASES } from '../../../server/index.ts';
-import { CLUSTER_FLAGS, MAX_BROKERS, releaseText, type FlagKind } from '../../../start/settings/index.ts';
-import type { ClusterSettings } from '../../target/index.ts';
+import {
+  axisProblem,
+  CLUSTER_FLAGS,
+  matrixOf,
+  MAX_BROKERS,
+  releaseText,
+  type FlagKind,
+} from '../../../start/settings/index.ts';
+import type { ClusterSettings, Contents } from '../../target/index.ts';
 
 const port = between(0, MAX_PORT);
 const path = v.pipe(text, v.nonEmpty());
@@ -130,3 +137,12 @@ export function checkedCluster(
       remoteStorage !== 'memory' && { remoteStorage: inFolder('remoteStorage', remoteStorage) }),
   };
 }
+
+/** @param contents their `matrix` fits the schema */
+export const matrixMistakes = (contents: Contents): Mistake[] =>
+  [...matrixOf([contents])].flatMap(([axis, values]) => {
+    const text = ONLY_CONFIG_FLAGS.test(axis)
+      ? `a file cannot set ${axis}: use the flag --matrix`
+      : axisProblem(axis, values);
+    return text === undefined ? [] : { path: ['matrix', axis], text };
+  });

@@ -13,7 +13,7 @@ import {
   type Path,
 } from '../../../input/index.ts';
 import type { SchemaFile } from '../../../schemas/registry/index.ts';
-import { checkedCluster } from './cluster-schema.ts';
+import { checkedCluster, matrixMistakes } from './cluster-schema.ts';
 import { contentsFile } from './contents-schema.ts';
 import { withPasswords, type Variables } from './passwords.ts';
 import type { Contents, RecordFile } from '../../target/index.ts';
@@ -105,11 +105,13 @@ export async function readAllContents(
 }
 
 /** Without a space after the colon, YAML takes a password for a part of the name. */
-const mistakesOf = (contents: unknown): Mistake[] =>
-  mistakesIn(contentsFile, contents, 'the contents').map(({ path, text }) => ({
+function mistakesOf(contents: Contents): Mistake[] {
+  const found = mistakesIn(contentsFile, contents, 'the contents').map(({ path, text }) => ({
     path,
     text: text.replace(/^(users\.[^:]*:).*(?= must be )/s, '$1…'),
   }));
+  return found.length === 0 ? matrixMistakes(contents) : found;
+}
 
 /** @param found gets further mistakes */
 const clusterIn = ({ cluster }: Contents, folder: string, found: Mistake[]): Contents['cluster'] =>

@@ -157,6 +157,10 @@ const offset = about('-1 stands for no offset', integerOrUnset);
 
 export const contentsProperties = {
   cluster: about('How the cluster starts, as the flags of ottla start say it', orEmpty(clusterSchema)),
+  matrix: about(
+    'For ottla run: the values of as, brokers, sign-in or a broker config',
+    orEmpty(mapOf(listOf(v.union([text, number, boolean])))),
+  ),
   topics: about('Names, or names with partitions and configs', orEmpty(listOf(v.union([text, topic])))),
   schemas: about('By subject: a schema, or a list of its versions', orEmpty(mapOf(v.union([schema, listOf(schema)])))),
   records: about(

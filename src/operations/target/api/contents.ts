@@ -104,6 +104,8 @@ export interface ClusterSettings {
  */
 export interface Contents {
   readonly cluster?: ClusterSettings;
+  /** The values of each axis, for `ottla run`: `as`, `brokers`, `sign-in` or a broker config. */
+  readonly matrix?: Readonly<Record<string, readonly (string | number | boolean)[]>>;
   readonly topics?: readonly DeclaredTopic[];
   /** The schema of each subject, or its versions. They turn on the schema registry of a test broker. */
   readonly schemas?: Readonly<Record<string, SchemaToRegister | readonly SchemaToRegister[]>>;

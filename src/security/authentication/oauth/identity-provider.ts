@@ -1,5 +1,6 @@
 /** Access to the endpoints of an identity provider. */
 import { resolve } from 'node:path';
+import { unescape } from 'node:querystring';
 import { fileURLToPath } from 'node:url';
 import { withoutByteOrderMark, type FileSystem } from '../../../base/index.ts';
 import { plainHttpSender, type HttpRequest } from '../../../adapters/http/index.ts';
@@ -35,6 +36,11 @@ export function readEndpoint(config: string, text: string, { options }: JaasModu
   if (url?.protocol === 'file:' && url.host === '') {
     const path = /^file:\//i.test(text) ? fileURLToPath(url) : resolve(text.slice('file:'.length));
     return { name: path, path };
+  }
+  // The keys of a test broker, which has no files.
+  if (url?.protocol === 'data:') {
+    const response = { status: 200, ok: true, text: unescape(url.pathname.slice(url.pathname.indexOf(',') + 1)) };
+    return { name: 'data:', send: async () => response };
   }
   if (url === undefined || !['http:', 'https:'].includes(url.protocol))
     throw new SecuritySettingsError(`${config} must be an http, https or file URL`);

@@ -1,11 +1,12 @@
 /** The environment in which `ottla run` starts its command. */
 import { resolve } from 'node:path';
-import { DEFAULT_SECURE_FOLDER } from '../../settings/index.ts';
+import { DEFAULT_SECURE_FOLDER, type SignInWay } from '../../settings/index.ts';
 import { diskFileSystem, isLoopback } from '../../../base/index.ts';
 import { PROJECT_VARIABLE, type ProjectService } from '../../project/index.ts';
 import { formatAddress } from '../../../adapters/http/index.ts';
 import { readPropertiesFile, type Properties } from '../../../config/index.ts';
 import type { RunningBrokers } from '../runners/running.ts';
+import { WRONG_FOLDER } from '../plan/secure-folder.ts';
 import type { StartPlan } from '../plan/start-plan.ts';
 import { clientAddresses } from './ready-event.ts';
 
@@ -17,10 +18,12 @@ export interface ClientAddresses {
   readonly controlToken?: string | undefined;
   /** The folder with the settings for clients, of `--secure`. */
   readonly secureFolder?: string | undefined;
+  /** Only if the start has named it. */
+  readonly signIn?: SignInWay | undefined;
 }
 
 export function runAddresses(plan: StartPlan, running: RunningBrokers): ClientAddresses {
-  const { control, secure } = plan.options;
+  const { control, secure, signIn } = plan.options;
   const { isSecured, ...addresses } = clientAddresses(plan, running);
   const host = control === undefined || ['', '0.0.0.0', '::'].includes(control.host) ? 'localhost' : control.host;
   return {
@@ -28,6 +31,7 @@ export function runAddresses(plan: StartPlan, running: RunningBrokers): ClientAd
     controlUrl: control && `http://${formatAddress({ host, port: running.controlPort ?? 0 })}`,
     proxyUrl: running.proxyUrl,
     controlToken: control?.token,
+    signIn,
     secureFolder: isSecured ? resolve(typeof secure === 'string' ? secure : DEFAULT_SECURE_FOLDER) : undefined,
   };
 }
@@ -54,13 +58,15 @@ const OF_OTHER_CLUSTERS =
 const OF_SIGN_IN = /^(KAFKA|SPRING_KAFKA_PROPERTIES)_(SASL_|SSL_|SECURITY_PROTOCOL$|SCHEMA_REGISTRY_|BASIC_AUTH_)/;
 
 export function clientVariables(inherited: NodeJS.ProcessEnv, addresses: ClientAddresses): NodeJS.ProcessEnv {
-  const isOfProject = (name: string): boolean => PROJECT_VARIABLE in inherited && OF_SIGN_IN.test(name);
-  const { bootstrapServers, registryUrl, proxyUrl, controlUrl, controlToken, secureFolder } = addresses;
+  const isOfProject = (name: string): boolean =>
+    (PROJECT_VARIABLE in inherited || signIn !== undefined) && OF_SIGN_IN.test(name);
+  const { bootstrapServers, registryUrl, proxyUrl, controlUrl, controlToken, secureFolder, signIn } = addresses;
   return {
     ...Object.fromEntries(
       Object.entries(inherited).filter(([name]) => !OF_OTHER_CLUSTERS.test(name) && !isOfProject(name)),
     ),
     ...(secureFolder !== undefined && securityVariables(secureFolder)),
+    ...(signIn !== undefined && signInVariables(signIn, secureFolder, inherited)),
     ...Object.fromEntries(BOOTSTRAP.map((name) => [name, bootstrapServers])),
     // Without a registry, the command must not get that of another cluster.
     ...Object.fromEntries(REGISTRY.map((name) => [name, registryUrl])),
@@ -118,4 +124,32 @@ function securityVariables(folder: string): NodeJS.ProcessEnv {
     ...named('SPRING_KAFKA_PROPERTIES_', ofJava),
     ['OTTLA_COMMAND_CONFIG', `${folder}/client.properties`],
   ]);
+}
+
+/** What a way of signing in needs besides the properties, and all settings once more with a proof that the broker refuses. */
+function signInVariables(way: SignInWay, folder: string | undefined, inherited: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  if (folder === undefined) return { KAFKA_SECURITY_PROTOCOL: 'PLAINTEXT' };
+  const variablesIn = (path: string): NodeJS.ProcessEnv => {
+    const all = securityVariables(path);
+    if (way === 'oauthbearer')
+      return { ...all, KAFKA_SASL_OAUTHBEARER_TOKEN: diskFileSystem.readFile(`${path}/token.jwt`).toString() };
+    const keys = { AWS_ACCESS_KEY_ID: all['KAFKA_SASL_USERNAME'], AWS_SECRET_ACCESS_KEY: all['KAFKA_SASL_PASSWORD'] };
+    return way === 'aws-msk-iam' ? { ...all, ...keys } : all;
+  };
+  const right = variablesIn(folder);
+  const wrong = Object.entries(variablesIn(`${folder}/${WRONG_FOLDER}`)).filter(
+    ([name]) => !name.startsWith('SPRING_'),
+  );
+  // Java's client asks only the token endpoints that this system property lists.
+  const allowed = `-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=${right['KAFKA_SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL']}`;
+  return {
+    ...right,
+    ...Object.fromEntries(wrong.map(([name, value]) => [`WRONG_${name}`, value])),
+    ...(way === 'oauthbearer' && { JAVA_TOOL_OPTIONS: `${inherited['JAVA_TOOL_OPTIONS'] ?? ''} ${allowed}`.trim() }),
+    ...(way === 'aws-msk-iam' && {
+      AWS_REGION: inherited['AWS_REGION'] ?? 'us-east-1',
+      AWS_SESSION_TOKEN: undefined,
+      AWS_PROFILE: undefined,
+    }),
+  };
 }

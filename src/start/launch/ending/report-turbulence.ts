@@ -1,4 +1,5 @@
-import { counted } from '../../../base/index.ts';
+import { appendLine, counted } from '../../../base/index.ts';
+import type { CellOfRun } from '../../settings/index.ts';
 import { printError } from '../../process/index.ts';
 import type { RunningBrokers } from '../runners/running.ts';
 import type { TestBrokerReport } from '../plan/test-brokers.ts';
@@ -8,9 +9,15 @@ const NO_CLIENT =
   'warning: no Kafka client has connected to the broker. Does the command use the address in KAFKA_BOOTSTRAP_SERVERS, and TLS if the broker has it? (docs/testing/run.md)';
 
 /** For the end of `ottla run`: prints unused rules and a missing client, and what turbulence has done if the command has failed. Returns the exit code. */
-export function reportTurbulence(running: RunningBrokers, ofTests: readonly TestBrokerReport[], code: number): number {
+export function reportTurbulence(
+  running: RunningBrokers,
+  ofTests: readonly TestBrokerReport[],
+  code: number,
+  cell?: CellOfRun,
+): number {
   const { describeTurbulence, unusedFaults } = running;
   const hasHadClients = ofTests.length > 0 || running.hasHadClients?.();
+  if (cell !== undefined && hasHadClients === false) appendLine(cell.notesFile, 'no Kafka client has connected');
   for (const rule of unusedFaults?.() ?? [])
     printError(new Error(`warning: this rule of --faults has changed no request, and so has tested nothing: ${rule}`));
   const done = describeTurbulence?.();

@@ -51,6 +51,7 @@ export async function readComposePlan(given: ComposeOptions, input: PlanInput): 
             ...{ mode, compose, keepsData, removesServices },
             ...(host && { host }),
             strict,
+            countsFolder: options.countsFolder,
             logLevel,
             schemaRegistry,
             memory,

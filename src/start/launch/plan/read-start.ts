@@ -7,24 +7,31 @@ import { PROJECT_FILE, projectFileOf } from '../../project/index.ts';
 import {
   DEFAULT_DATA_DIR,
   DEFAULT_SECURE_FOLDER,
+  clusterOf,
   isAccessible,
+  matrixOf,
   resolveStart,
+  withCell,
+  type Matrix,
   type Caller,
   type ContentsSource,
   type StartFlags,
   type StartOptions,
 } from '../../settings/index.ts';
+import { withCellOfRun } from './test-brokers.ts';
 
 export interface Start {
   readonly options: StartOptions;
   /** Whoever loads them empties the list. */
   readonly contents: Contents[];
   readonly warnings: readonly string[];
+  /** That of the contents. */
+  readonly matrix?: Matrix;
 }
 
 /** Whether there is anything to load. */
 export const hasContents = (contents: Contents): boolean =>
-  Object.keys(contents).some((name) => !/^(cluster$|\$schema$|x-)/.test(name));
+  Object.keys(contents).some((name) => !/^(cluster$|matrix$|\$schema$|x-)/.test(name));
 
 /**
  * `ottla start` moves to the root of its project. Rejects with UnusableConfigError or ContentsError.
@@ -59,7 +66,10 @@ export async function readStart(
     ...(topics && { topics }),
     ...(paths.length > 0 && contents.length > 0 && { contents: paths }),
   };
-  return { options: resolveStart(read, caller, all, (text) => warnings.push(text)), contents, warnings };
+  const isOfTest = caller === 'start' && (given.control ?? given.startedBy) !== undefined;
+  const inCell = isOfTest ? withCellOfRun(read, clusterOf(all)) : given.cell ? withCell(read, given.cell.values) : read;
+  const options = resolveStart(inCell, caller, all, (text) => warnings.push(text));
+  return { options, contents, warnings, matrix: matrixOf(all) };
 }
 
 /** A clone can have a link in the place of a default folder. */

@@ -3,13 +3,7 @@ import { basename, resolve } from 'node:path';
 import { STANDARD_AUTHORIZER } from '../../../security/authorization/index.ts';
 import { diskFileSystem, shellWord, systemClock, systemRandom, writePrivateFiles } from '../../../base/index.ts';
 import { UnusableConfigError, type NodeSettings } from '../../../broker/index.ts';
-import {
-  jaasText,
-  listenerProtocol,
-  NODE_LISTENER,
-  readPropertiesFile,
-  type Properties,
-} from '../../../config/index.ts';
+import { listenerProtocol, NODE_LISTENER, readPropertiesFile, type Properties } from '../../../config/index.ts';
 import {
   DEFAULT_SECURE_FOLDER,
   gatherConfigs,
@@ -18,10 +12,14 @@ import {
   wordsOf,
   type StartOptions,
 } from '../../settings/index.ts';
+import { clientFiles, registryModule } from './client-files.ts';
+import { signInBy } from './sign-in-ways.ts';
 import type { PlanInput } from './plan-input.ts';
 import { PLAIN_USERS, signInOf, type SignIn, type SignInWishes } from './sign-in.ts';
 
 const BROKER_FILE = 'broker.properties';
+/** Has the settings that the broker refuses. */
+export const WRONG_FOLDER = 'wrong';
 const FILES = [
   BROKER_FILE,
   'broker.pem',
@@ -61,7 +59,7 @@ export async function secureFolder(
   options: StartOptions,
   { variables, contents = [], security }: PlanInput,
 ): Promise<SecureFolder | undefined> {
-  const { secure, acls, host, user } = options;
+  const { secure, acls, host, user, signIn: way } = options;
   if (secure === undefined) {
     if (user !== undefined && security === undefined)
       throw new UnusableConfigError([
@@ -76,7 +74,12 @@ export async function secureFolder(
   }
   const { given } = gatherConfigs(options, variables);
   const users = Object.fromEntries(contents.flatMap((each) => Object.entries(each.users ?? {})));
-  const folder = await readSecureFolder(secure === true ? DEFAULT_SECURE_FOLDER : secure, host, { given, users, user });
+  const folder = await readSecureFolder(
+    secure === true ? DEFAULT_SECURE_FOLDER : secure,
+    host,
+    { given, users, user },
+    way === 'none' ? undefined : way,
+  );
   // The super users of the folder's own file stay.
   const properties = new Map([...(acls === true ? WITH_ACLS : []), ...folder.properties]);
   // A file comes with a clone, and must not open a port to other machines.
@@ -111,6 +114,7 @@ export async function readSecureFolder(
   path: string,
   host: string | undefined,
   wishes: SignInWishes = { given: new Map(), users: {}, user: undefined },
+  way?: SignIn['way'],
 ): Promise<SecureFolder> {
   const folder = resolve(path);
   const file = `${folder}/${BROKER_FILE}`;
@@ -132,8 +136,17 @@ export async function readSecureFolder(
     ),
   );
   const password = plainUsers[SUPER_USER];
+  if (password === undefined && way !== undefined)
+    throw new UnusableConfigError([
+      { name: '--sign-in', message: `--sign-in needs the password of ${SUPER_USER} in ${file}` },
+    ]);
+  const parameters = [properties, { username: SUPER_USER, password: password ?? '' }, plainUsers, wishes] as const;
   const signIn =
-    password === undefined ? undefined : signInOf(properties, { username: SUPER_USER, password }, plainUsers, wishes);
+    password === undefined
+      ? undefined
+      : way === undefined
+        ? signInOf(...parameters)
+        : await signInBy(way, ...parameters);
   return {
     path: folder,
     properties: signIn?.properties ?? properties,
@@ -145,22 +158,27 @@ export async function readSecureFolder(
         writePrivateFiles(folder, unwritten);
         unwritten = undefined;
       }
-      ignoreInGit(folder);
+      ignoreInGit(folder, way === undefined ? FILES : [...FILES, 'client.pem', 'admin.pem', 'token.jwt', WRONG_FOLDER]);
     },
     describe: (bootstrapServers, registryUrl, clients = 'Clients') => {
       if (signIn === undefined) return `${clients} need TLS and a password`;
       const options = { folder, bootstrapServers, registryUrl, ...signIn };
       const isAdmin = signIn.username === SUPER_USER;
-      const hasTls = signIn.protocol === 'SASL_SSL';
+      const hasTls = signIn.protocol !== 'SASL_PLAINTEXT';
       writePrivateFiles(folder, {
+        ...(!isAdmin && clientFiles({ ...options, ...signIn.superUser }, 'admin')),
         ...clientFiles(options),
-        ...(!isAdmin && { 'admin.properties': clientFiles({ ...options, ...signIn.superUser })['client.properties'] }),
         ...(registryUrl && { 'schema-registry.cjs': registryModule(options) }),
       });
+      const [ofWrong, { wrong }] = [`${folder}/${WRONG_FOLDER}`, signIn];
+      if (wrong !== undefined) {
+        const ca = wrong.ca ?? diskFileSystem.readFile(`${folder}/ca.pem`).toString();
+        writePrivateFiles(ofWrong, { ...clientFiles({ ...options, ...wrong, folder: ofWrong }), 'ca.pem': ca });
+      }
       const inShell = (name: string): string => shellWord(`${folder}/${name}`);
       const inCode = (name: string): string => `'${folder.replace(/['\\]/g, '\\$&')}/${name}'`;
       return [
-        `${clients} need ${hasTls ? 'TLS and ' : ''}a password. Their settings for user ${signIn.username} are in ${folder}:`,
+        `${clients} ${way === undefined ? `need ${hasTls ? 'TLS and ' : ''}a password` : `sign in with ${way}`}. Their settings for user ${signIn.username} are in ${folder}:`,
         `  Java, and Apache Kafka's tools   kafka-topics.sh --bootstrap-server ${bootstrapServers} --command-config ${inShell('client.properties')} --list`,
         `  librdkafka, kcat                 kcat -F ${inShell('librdkafka.conf')} -L`,
         `  kafkajs                          new Kafka(require(${inCode('kafkajs.cjs')}))`,
@@ -179,12 +197,12 @@ export async function readSecureFolder(
 }
 
 /** Lists the files by name, because the folder may have other files of the user. Keeps the lines of an existing `.gitignore`. */
-function ignoreInGit(folder: string): void {
+function ignoreInGit(folder: string, files: readonly string[]): void {
   const path = `${folder}/.gitignore`;
   const before =
     diskFileSystem.info(path) === undefined ? '/.gitignore\n' : diskFileSystem.readFile(path).toString('utf8');
   const lines = before.split(/\r?\n/);
-  const missing = FILES.map((name) => `/${name}`).filter((line) => !lines.includes(line));
+  const missing = files.map((name) => `/${name}`).filter((line) => !lines.includes(line));
   if (missing.length > 0) writePrivateFiles(folder, { '.gitignore': [before.trimEnd(), ...missing, ''].join('\n') });
 }
 
@@ -221,94 +239,3 @@ async function newFiles(
     [BROKER_FILE]: propertiesText(settings),
   };
 }
-
-interface ClientOptions extends SignIn {
-  readonly folder: string;
-  readonly bootstrapServers: string;
-  readonly registryUrl: string | undefined;
-}
-
-function clientFiles(
-  options: ClientOptions,
-): Record<'client.properties' | 'librdkafka.conf' | 'client.py' | 'kafkajs.cjs', string> {
-  const { folder, bootstrapServers, registryUrl, protocol, mechanism, username, password } = options;
-  const hasTls = protocol === 'SASL_SSL';
-  const module = mechanism === 'PLAIN' ? 'plain.PlainLoginModule' : 'scram.ScramLoginModule';
-  const ca = `${folder}/ca.pem`;
-  const login = jaasText(module, Object.entries({ username, password }));
-  const librdkafka = {
-    'bootstrap.servers': bootstrapServers,
-    'security.protocol': protocol,
-    'sasl.mechanism': mechanism,
-    'sasl.username': username,
-    'sasl.password': password,
-    'ssl.ca.location': ca,
-  };
-  const trust = (prefix: string): string[][] =>
-    hasTls
-      ? [
-          [`${prefix}ssl.truststore.type`, 'PEM'],
-          [`${prefix}ssl.truststore.location`, ca],
-        ]
-      : [];
-  const account = `${username}:${password}`;
-  const python = (name: string, config: object): string => `${name} = ${JSON.stringify(config, undefined, 4)}\n`;
-  return {
-    'client.properties': propertiesText([
-      ['bootstrap.servers', bootstrapServers],
-      ['security.protocol', protocol],
-      ['sasl.mechanism', mechanism],
-      ['sasl.jaas.config', login],
-      ...trust(''),
-      ...(registryUrl === undefined
-        ? []
-        : [
-            ['schema.registry.url', registryUrl],
-            ['basic.auth.credentials.source', 'USER_INFO'],
-            ['basic.auth.user.info', account],
-            ...trust('schema.registry.'),
-          ]),
-    ]),
-    'librdkafka.conf': Object.entries(librdkafka)
-      .map(([name, value]) => `${name}=${value}\n`)
-      .join(''),
-    'client.py':
-      python('config', librdkafka) +
-      (registryUrl === undefined
-        ? ''
-        : python('schema_registry', { url: registryUrl, 'ssl.ca.location': ca, 'basic.auth.user.info': account })),
-    'kafkajs.cjs': `const { readFileSync } = require('node:fs');
-
-module.exports = {
-  brokers: ${JSON.stringify(bootstrapServers.split(','))},
-  ssl: ${hasTls ? `{ ca: [readFileSync(${JSON.stringify(ca)}, 'utf8')] }` : 'false'},
-  sasl: { mechanism: '${mechanism.toLowerCase()}', username: ${JSON.stringify(username)}, password: ${JSON.stringify(password)} },
-};
-`,
-  };
-}
-
-/** Options of the two libraries for JavaScript. */
-const registryModule = ({
-  folder,
-  registryUrl,
-  protocol,
-  username,
-  password,
-}: ClientOptions): string => `const { readFileSync } = require('node:fs');
-const { Agent } = require('node:https');
-
-const url = ${JSON.stringify(registryUrl)};
-const agent = new Agent({ ca: readFileSync(${JSON.stringify(`${folder}/ca.pem`)}, 'utf8') });
-
-module.exports = {
-  // new SchemaRegistry(options) of @kafkajs/confluent-schema-registry
-  kafkajs: { host: url, auth: { username: ${JSON.stringify(username)}, password: ${JSON.stringify(password)} }${protocol === 'SASL_SSL' ? ', agent' : ''} },
-  // new SchemaRegistryClient(options) of @confluentinc/schemaregistry
-  confluent: {
-    baseURLs: [url],
-    basicAuthCredentials: { credentialsSource: 'USER_INFO', userInfo: ${JSON.stringify(`${username}:${password}`)} },
-    createAxiosDefaults: { httpsAgent: agent },
-  },
-};
-`;

@@ -1,8 +1,10 @@
 /** How clients sign in to the listener of `--secure`, which follows the configs and `--user`. */
 import { jaasText, splitList, type Properties } from '../../../config/index.ts';
+import type { TokenIssuer } from '../../../security/authentication/certificates/index.ts';
+import type { SignInWay } from '../../settings/index.ts';
 
-const PROTOCOL = 'security.inter.broker.protocol';
-const MECHANISMS = 'sasl.enabled.mechanisms';
+export const PROTOCOL = 'security.inter.broker.protocol';
+export const MECHANISMS = 'sasl.enabled.mechanisms';
 export const PLAIN_USERS = 'listener.name.sasl_ssl.plain.sasl.jaas.config';
 
 const WITH_PASSWORD = ['PLAIN', 'SCRAM-SHA-512', 'SCRAM-SHA-256'] as const;
@@ -12,14 +14,30 @@ export interface Account {
   readonly password: string;
 }
 
-export interface SignIn extends Account {
-  readonly protocol: 'SASL_SSL' | 'SASL_PLAINTEXT';
+/** What a client shows. Keys and certificates are PEM. */
+export interface Proof extends Account {
+  /** Replaces the authority that the client trusts. */
+  readonly ca?: string;
+  readonly key?: string;
+  readonly cert?: string;
+  readonly token?: string;
+  /** For the token endpoint. */
+  readonly scope?: string;
+}
+
+export interface SignIn extends Proof {
+  readonly way: Exclude<SignInWay, 'none'>;
+  readonly protocol: 'SASL_SSL' | 'SASL_PLAINTEXT' | 'SSL';
+  /** For the ways with a password. */
   readonly mechanism: (typeof WITH_PASSWORD)[number];
+  /** What the broker refuses. Only for a way that was chosen by its name. */
+  readonly wrong?: Proof;
+  readonly tokens?: TokenIssuer | undefined;
   /** Configs of the broker. */
   readonly properties: Properties;
   /** The passwords that the start must store for SCRAM. */
   readonly users: Readonly<Record<string, string>>;
-  readonly superUser: Account;
+  readonly superUser: Proof;
 }
 
 export interface SignInWishes {
@@ -62,6 +80,7 @@ export function signInOf(
     username,
     password,
     mechanism,
+    way: mechanism.toLowerCase() as Lowercase<typeof mechanism>,
     protocol: hasTls ? 'SASL_SSL' : 'SASL_PLAINTEXT',
     properties: hasTls ? properties : withoutTls(properties),
     users: hasScram ? { [superUser.username]: superUser.password, [username]: password } : {},

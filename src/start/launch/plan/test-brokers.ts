@@ -1,7 +1,8 @@
 /** How `ottla run` reaches the brokers that its command starts: a variable has the options, and a folder gets their reports. */
-import { diskFileSystem, holdProcess, sleep, systemClock } from '../../../base/index.ts';
+import { appendLine, diskFileSystem, holdProcess, sleep, systemClock } from '../../../base/index.ts';
 import { imitationConfigs } from '../../../server/index.ts';
-import type { StartOptions } from '../../settings/index.ts';
+import type { ClusterSettings } from '../../../operations/target/index.ts';
+import { valueOfAxis, withCell, type StartFlags, type StartOptions } from '../../settings/index.ts';
 
 /** Has a `SurroundingRun` as JSON. The packages for other languages do not pass on variables that begin with `OTTLA_`. */
 export const RUN_VARIABLE = 'RUN_BY_OTTLA';
@@ -11,6 +12,8 @@ const END_MS = 5_000;
 const RECHECK_MS = 20;
 
 export interface SurroundingRun extends Pick<StartOptions, 'as' | 'strict'> {
+  readonly cell?: StartFlags['cell'];
+  readonly countsFolder?: string | undefined;
   readonly folder: string;
   readonly turbulence?: number | undefined;
 }
@@ -43,6 +46,36 @@ export function withOptionsOfRun<Options extends StartOptions>(options: Options)
     ...(strict === undefined && config?.has(imitationConfigs.strict) !== true && { strict: run.strict }),
     ...(turbulence === undefined && run.turbulence !== undefined && { turbulence: run.turbulence }),
   };
+}
+
+/** Why a test broker cannot have the value of an axis; undefined if it can. */
+function obstacleTo(flags: StartFlags, axis: string, value: string): string | undefined {
+  const { compose, config, secure, dataDir, from } = flags;
+  const own = valueOfAxis(flags, axis);
+  if (own !== undefined) return own === value ? undefined : `the test sets ${axis}=${own}`;
+  if (axis !== 'brokers' && axis !== 'sign-in') return undefined;
+  if (compose !== undefined) return 'a container or compose file has its own brokers and listeners';
+  if (value === (axis === 'brokers' ? '1' : 'none'))
+    return secure !== undefined && axis === 'sign-in' ? 'the test asks for security' : undefined;
+  if (config?.has('listeners') === true) return 'the test sets listeners';
+  return axis === 'brokers' && (dataDir ?? from) !== undefined ? 'the test has a data folder' : undefined;
+}
+
+/**
+ * Gives a test broker the values of the surrounding cell, which take precedence over files. The run names those that cannot apply.
+ * @param isCluster whether the test has asked for a cluster, with or without its size
+ */
+export function withCellOfRun(flags: StartFlags, ofFiles: ClusterSettings, isCluster = false): StartFlags {
+  const cell = surroundingRun()?.cell;
+  if (cell === undefined) return flags;
+  const applied = Object.entries(cell.values).filter(([axis, value]) => {
+    const obstacle = obstacleTo(flags, axis, value);
+    if (obstacle !== undefined)
+      appendLine(cell.notesFile, `a test's broker has run without ${axis}=${value}, because ${obstacle}`);
+    const staysSingle = axis === 'brokers' && value === '1' && !isCluster && ofFiles.brokers === undefined;
+    return obstacle === undefined && !staysSingle;
+  });
+  return withCell(flags, Object.fromEntries(applied));
 }
 
 /** Waits for the brokers that are still stopping. */

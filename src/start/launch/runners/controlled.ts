@@ -31,6 +31,8 @@ export function startNodes(
       startedBy: options.startedBy ?? 'command',
       turbulenceSeed: options.turbulence,
       faultsFile: options.faults,
+      countsFolder: options.countsFolder,
+      tokens: plan.secure?.signIn?.tokens,
       isKept: options.mode === 'compose' && options.keepsData,
       proxy: proxyEndpointOf(options),
     },

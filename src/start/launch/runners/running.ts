@@ -16,6 +16,7 @@ import type {
 import type { ComposeReport } from '../../compose/index.ts';
 import type { BrokerDiagnosis, Diagnosis } from './diagnosis.ts';
 import type { Plan } from '../plan/plan.ts';
+import type { SignIn } from '../plan/sign-in.ts';
 import type { Stoppable, Stopping } from '../../process/index.ts';
 import type { TestBrokerReport } from '../plan/test-brokers.ts';
 import type { Contents } from '../../../operations/target/index.ts';
@@ -114,6 +115,9 @@ export interface ControlledPlan extends Plan {
   readonly turbulenceSeed?: number | undefined;
   readonly proxy?: ProxyEndpoint | undefined;
   readonly faultsFile?: string | undefined;
+  readonly countsFolder?: string | undefined;
+  /** Serves while the brokers run. */
+  readonly tokens?: SignIn['tokens'];
   /** Whether the records are a developer's, so that the control API must not delete them. */
   readonly isKept?: boolean;
   /**

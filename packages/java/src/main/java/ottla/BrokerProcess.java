@@ -38,6 +38,8 @@ final class BrokerProcess {
     /** Null for a broker that another process has started. */
     private final Channel channel;
     private final Thread reader = new Thread(this::read, "ottla-output");
+    private static final String ALLOWED_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
+
     /** The folder of --secure; null without it. */
     private final Path keys;
     private final Consumer<String> follower;
@@ -131,17 +133,22 @@ final class BrokerProcess {
         return controlUrl;
     }
 
-    /** The settings for clients that --secure has written. */
-    Map<String, String> securityProperties() {
+    /** The settings for clients that --secure has written to this file. */
+    Map<String, String> securityProperties(String name) {
         Properties properties = new Properties();
         // A contents file can ask for --secure too.
         Path folder = ready != null && ready.has("secureFolder") ? Path.of(ready.getString("secureFolder")) : keys;
         if (folder != null) {
-            try (Reader file = Files.newBufferedReader(folder.resolve("client.properties"))) {
+            try (Reader file = Files.newBufferedReader(folder.resolve(name))) {
                 properties.load(file);
             } catch (IOException error) {
                 throw new OttlaException("cannot read the settings for clients; the broker may have stopped", error);
             }
+        }
+        String tokenUrl = properties.getProperty("sasl.oauthbearer.token.endpoint.url");
+        if (tokenUrl != null) {
+            // Kafka's client asks only the token endpoints that this system property lists.
+            System.getProperties().merge(ALLOWED_URLS, tokenUrl, (known, url) -> known + "," + url);
         }
         return properties.stringPropertyNames().stream().collect(Collectors.toMap(key -> key, properties::getProperty));
     }

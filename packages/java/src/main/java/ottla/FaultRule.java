@@ -108,6 +108,16 @@ public final class FaultRule {
         return with("throttle", throttle);
     }
 
+    /** Lets the broker handle the request before it responds with the error, so that a write is stored. */
+    public FaultRule handled() {
+        return with("handled", true);
+    }
+
+    /** Gives the first batch of a Fetch or ShareFetch response a wrong checksum. */
+    public FaultRule corrupt() {
+        return with("corrupt", true);
+    }
+
     /** Limits a Fetch response. Its first batch is always whole. */
     public FaultRule maxBytes(int bytes) {
         return with("maxBytes", bytes);

@@ -126,11 +126,25 @@ public final class Ottla implements AutoCloseable {
 
     /** A new map with what a client needs to connect, also with {@link OttlaBuilder#security}. */
     public Map<String, Object> clientProperties() {
-        Map<String, Object> properties = new HashMap<>(process.securityProperties());
+        Map<String, Object> properties = new HashMap<>(process.securityProperties("client.properties"));
         properties.put("bootstrap.servers", bootstrapServers());
         if (overview.has("schemaRegistryUrl")) {
             properties.put("schema.registry.url", schemaRegistryUrl());
         }
+        return properties;
+    }
+
+    /**
+     * Like {@link #clientProperties}, with a wrong password, an expired token or a certificate of another authority.
+     * Needs {@link OttlaBuilder#security(String)}.
+     */
+    public Map<String, Object> wrongClientProperties() {
+        Map<String, String> wrong = process.securityProperties("wrong/client.properties");
+        if (wrong.isEmpty()) {
+            throw new IllegalStateException("start the broker with a way of signing in, such as security(\"plain\")");
+        }
+        Map<String, Object> properties = new HashMap<>(wrong);
+        properties.put("bootstrap.servers", bootstrapServers());
         return properties;
     }
 

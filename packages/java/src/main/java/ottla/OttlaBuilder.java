@@ -52,6 +52,14 @@ public final class OttlaBuilder {
         return this;
     }
 
+    /**
+     * Requires one way of signing in: "tls", "plain", "scram-sha-256", "scram-sha-512", "oauthbearer", "mtls" or
+     * "aws-msk-iam". {@link Ottla#clientProperties} has what clients need for it.
+     */
+    public OttlaBuilder security(String way) {
+        return flags("--sign-in=" + way);
+    }
+
     /** Reads the users of SASL listeners from the section {@code KafkaServer} of a JAAS file. */
     public OttlaBuilder jaasFile(Path file) {
         variables = Map.of(Channel.JAVA_OPTIONS, "-Djava.security.auth.login.config=\"" + file + "\"");

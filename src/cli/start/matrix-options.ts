@@ -1,0 +1,58 @@
+import { InvalidArgumentError, Option, type Command } from 'commander';
+import type { Start } from '../../start/launch/index.ts';
+import { axisProblem, valueOfAxis, type Matrix, type StartFlags } from '../../start/settings/index.ts';
+
+export const matrixOptions = (): Option[] => [
+  new Option(
+    '--matrix <axis=values>',
+    'run once for each combination of values of as, brokers, sign-in or a broker config, such as as=2.8,4.4; may be repeated (docs/testing/compatibility.md)',
+  ).argParser(parseAxis),
+  new Option('--no-matrix', 'run once, although a contents file has a matrix'),
+  new Option('--junit <file>', 'with a matrix: write the result of each cell as JUnit XML'),
+  new Option(
+    '--summary <file>',
+    'with a matrix: append the table of the cells as Markdown, as for $GITHUB_STEP_SUMMARY',
+  ),
+  new Option(
+    '--coverage <file>',
+    'write as JSON which APIs, versions and errors the clients have met, and which errors never',
+  ),
+  new Option('--cell <json>', 'for the runs of --matrix').argParser((text) => JSON.parse(text) as unknown).hideHelp(),
+  new Option('--counts-folder <folder>', 'for the runs of --matrix and --repeat').hideHelp(),
+];
+
+function parseAxis(text: string, before: Matrix | false | undefined): Matrix {
+  const [, axis = '', list] = /^([^=]+)=(.+)$/s.exec(text) ?? [];
+  if (list === undefined) throw new InvalidArgumentError('write it as axis=value,value, such as as=3.9,4.4.');
+  const values = list.split(/,(?![^[]*\])/).map((each) => each.trim());
+  if (values.includes('')) throw new InvalidArgumentError('a value is missing; write [] for an empty one.');
+  const plain = values.map((each) => each.replace(/^\[(.*)\]$/s, '$1'));
+  const problem = before && before.has(axis) ? `${axis} is an axis already` : axisProblem(axis, plain);
+  if (problem !== undefined) throw new InvalidArgumentError(`${problem}.`);
+  return new Map([...(before || []), [axis, plain]]);
+}
+
+/** The axes of the flags, and those of the files that no flag sets. Ends the command for flags that do not fit. */
+export function matrixOfRun(command: Command, { options, matrix: ofFiles = new Map() }: Start): Matrix {
+  const flags = command.opts<StartFlags & { junit?: string; summary?: string }>();
+  if (flags.cell !== undefined) return new Map();
+  const ofFlags = [...(flags.matrix || [])];
+  for (const [axis] of ofFlags)
+    if (valueOfAxis(flags, axis) !== undefined)
+      command.error(`error: both --matrix and another flag set ${axis}: remove one`);
+  const open = flags.matrix === false ? [] : [...ofFiles].filter(([axis]) => valueOfAxis(flags, axis) === undefined);
+  const matrix = new Map([...open, ...ofFlags]);
+  if (matrix.size === 0) {
+    for (const name of ['junit', 'summary'] as const)
+      if (flags[name] !== undefined) command.error(`error: --${name} needs --matrix`);
+    return matrix;
+  }
+  if (options.memory !== true)
+    command.error('error: each cell of a matrix has a new cluster in memory: leave out the data folder, or use --from');
+  for (const axis of options.mode === 'compose' ? ['brokers', 'sign-in'] : [])
+    if (matrix.has(axis))
+      command.error(`error: ${axis} is no axis with a compose file, which has its own brokers and listeners`);
+  if (flags.secure !== undefined && matrix.get('sign-in')?.includes('none') === true)
+    command.error('error: --secure cannot be used with the sign-in none');
+  return matrix;
+}

@@ -1,0 +1,137 @@
+/** The report of `ottla run --coverage` (docs/testing/coverage.md). */
+import { counted, printable, shortened } from '../../base/index.ts';
+import { errorName } from '../../wire/index.ts';
+import { apis } from '../../wire/messages/index.ts';
+import type { CountedEvent } from './counts.ts';
+import { SURVIVABLE } from './survivable-errors.ts';
+
+type Events = readonly (CountedEvent & { readonly count: number })[];
+type Sums = Readonly<Record<string, number>>;
+
+interface ClientCoverage {
+  readonly clientId: string;
+  readonly software: string | null;
+  /** The requests by version, and the errors by name. */
+  readonly apis: Readonly<Record<string, { readonly versions: Sums; readonly errors: Sums }>>;
+}
+
+interface Coverage {
+  readonly requests: number;
+  readonly clients: readonly ClientCoverage[];
+  readonly neverMet: readonly { readonly api: string; readonly error: string; readonly rule: object }[];
+  readonly removedVersions: readonly {
+    readonly api: string;
+    readonly version: number;
+    readonly removedIn: string;
+    readonly clientIds: readonly string[];
+  }[];
+}
+
+const MAX_PRINTED_CLIENTS = 10;
+
+const groups = (events: Events, keyOf: (event: CountedEvent) => string): [string, Events][] =>
+  [...Map.groupBy(events, keyOf)].sort(([one], [other]) => one.localeCompare(other, 'en', { numeric: true }));
+const sum = (events: Events): number => events.reduce((total, { count }) => total + count, 0);
+const sums = (events: Events, keyOf: (event: CountedEvent) => string): Sums =>
+  Object.fromEntries(groups(events, keyOf).map(([key, equal]) => [key, sum(equal)]));
+const requestsIn = (events: Events): Events => events.filter(({ code }) => code === undefined);
+const errorsIn = (events: Events): Sums =>
+  sums(
+    events.filter(({ code }) => code !== undefined),
+    ({ code = 0 }) => errorName(code),
+  );
+
+export function coverageOf(events: Events): Coverage {
+  const clients = groups(events, ({ software, clientId }) => JSON.stringify([software, clientId])).map(([key, own]) => {
+    const [software, clientId] = JSON.parse(key) as [string | null, string];
+    const used = groups(own, ({ api }) => api).map(
+      ([api, ofApi]) =>
+        [
+          api,
+          { versions: sums(requestsIn(ofApi), ({ version }) => String(version)), errors: errorsIn(ofApi) },
+        ] as const,
+    );
+    return { clientId, software, apis: Object.fromEntries(used) };
+  });
+  const byApi = groups(events, ({ api }) => api);
+  return {
+    requests: sum(requestsIn(events)),
+    clients,
+    neverMet: byApi.flatMap(([api, ofApi]) => neverMet(api, ofApi)),
+    removedVersions: byApi.flatMap(([api, ofApi]) => {
+      const [lowest = 0] = [...apis.values()].find(({ name }) => name === api)?.request.versions ?? [];
+      const removed = requestsIn(ofApi).filter(({ version }) => version >= 0 && version < lowest);
+      return groups(removed, ({ version }) => String(version)).map(([version, senders]) => ({
+        api,
+        version: Number(version),
+        // KIP-896; the early access of share groups ended with 4.1.
+        removedIn: api.startsWith('Share') ? '4.1' : '4.0',
+        clientIds: [...new Set(senders.map(({ clientId }) => clientId))],
+      }));
+    }),
+  };
+}
+
+function neverMet(api: string, events: Events): Coverage['neverMet'] {
+  const [met, requests] = [errorsIn(events), requestsIn(events)];
+  return (SURVIVABLE[api] ?? []).flatMap(({ error, since = 0, trait, handled }) => {
+    const fitting = requests.filter(
+      ({ version, traits }) => version >= since && (trait === undefined || traits?.includes(trait)),
+    );
+    if (error in met || fitting.length === 0) return [];
+    // An older version does not have the error.
+    const version = requests.some((each) => each.version < since)
+      ? Math.max(...fitting.map((each) => each.version))
+      : undefined;
+    return { api, error, rule: { api, version, error, handled, times: 1 } };
+  });
+}
+
+/** In short, with one line for all clients of one software. */
+export function describeCoverage(
+  { requests, clients, neverMet: open, removedVersions }: Coverage,
+  file: string,
+): string {
+  if (requests === 0) return `${file} has no coverage, because no client has connected`;
+  const bySoftware = Map.groupBy(clients, ({ software, clientId }) => software ?? `client ${JSON.stringify(clientId)}`);
+  const named = (some: readonly ClientCoverage[], part: 'versions' | 'errors'): string[] =>
+    [
+      ...Map.groupBy(
+        some.flatMap((client) => Object.entries(client.apis)),
+        ([api]) => api,
+      ),
+    ].flatMap(([api, uses]) => {
+      const names = [...new Set(uses.flatMap(([, use]) => Object.keys(use[part])))];
+      return names.length === 0 ? [] : `${api} ${names.join(part === 'versions' ? '/' : ', ')}`;
+    });
+  const section = (title: string, lines: readonly string[]): string[] =>
+    lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)];
+  return [
+    `the coverage of ${counted(requests, 'request')} is in ${file}`,
+    ...section(
+      'APIs and versions:',
+      shortened(
+        [...bySoftware].map(([name, some]) => `${printable(name)}: ${named(some, 'versions').join(', ')}`),
+        MAX_PRINTED_CLIENTS,
+      ),
+    ),
+    ...section('Errors that the clients have met:', named(clients, 'errors')),
+    ...section(
+      'Errors that a client must survive and none has met, each API with the fault rule for its first:',
+      [...Map.groupBy(open, ({ api }) => api)].flatMap(([api, errors]) => [
+        `${api} ${errors.map(({ error }) => error).join(', ')}`,
+        `  ${JSON.stringify(errors[0]?.rule)}`,
+      ]),
+    ),
+    ...section(
+      'Versions that a later release has removed:',
+      removedVersions.map(
+        ({ api, version, removedIn, clientIds }) =>
+          `${api} ${version} in Kafka ${removedIn}, sent by ${shortened(
+            clientIds.map((id) => JSON.stringify(id)),
+            MAX_PRINTED_CLIENTS,
+          ).join(', ')}`,
+      ),
+    ),
+  ].join('\n');
+}

@@ -1,0 +1,119 @@
+/** `ottla run --matrix` and `--coverage`. */
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { COMMAND, endAll, ottla } from '../support/command.ts';
+
+let folder = '';
+beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'ottla-matrix-'))));
+afterEach(async () => {
+  await endAll();
+  rmSync(folder, { recursive: true });
+});
+
+const PRELUDE = `
+  const { Kafka } = require(${JSON.stringify(join(dirname(COMMAND), '../../../../node_modules/kafkajs'))});
+  const { startBroker } = require(${JSON.stringify(join(dirname(COMMAND), '../testing/index.cjs'))});
+  const { env } = process;
+  const client = (brokers = env.KAFKA_BROKERS.split(','), options) =>
+    new Kafka({ brokers, clientId: 'shop', logLevel: 0, retry: { initialRetryTime: 5, retries: 9 }, ...options });
+  const using = async (each, work) => { await each.connect(); try { return await work(each); } finally { await each.disconnect(); } };
+  const size = (kafka) => using(kafka.admin(), async (admin) => (await admin.describeCluster()).brokers.length);`;
+
+async function run(flags: string, code = ''): Promise<{ code: number | null; output: string }> {
+  writeFileSync(join(folder, 'suite.cjs'), `${PRELUDE} (async () => { ${code} })()`);
+  const running = ottla(['run', ...flags.split(' ').filter(Boolean), '--', process.execPath, 'suite.cjs'], {
+    cwd: folder,
+  });
+  return { code: await running.ended, output: running.output() };
+}
+
+const read = (name: string): string => readFileSync(join(folder, name), 'utf8');
+
+test('runs each cell on a new cluster, goes on after a failure, and reports all', async () => {
+  writeFileSync(join(folder, 'ottla.yaml'), 'matrix:\n  as: [2.8, 4.0]\n  brokers: [5]\n');
+  const { code, output } = await run(
+    '--matrix brokers=1,2 --junit matrix.xml --summary summary.md --evidence evidence',
+    `const isNew = await using(client().admin(), (admin) => admin.createTopics({ topics: [{ topic: 'orders' }] }));
+     const line = [JSON.parse(env.RUN_BY_OTTLA).as, await size(client()), isNew].join(' ');
+     console.log(line);
+     process.exitCode = line === '2.8 2 true' ? 7 : 0;`,
+  );
+  expect([code, output.match(/^\d.* true$/gm)]).toEqual([7, ['2.8 1 true', '2.8 2 true', '4.0 1 true', '4.0 2 true']]);
+  expect(output).toMatch(
+    /3 of 4 cells passed\nas +brokers +result +time\n2\.8 +1 +passed .*\n2\.8 +2 +failed with exit code 7 /,
+  );
+  expect(output).toMatch(/ottla run --matrix as=2\.8 --matrix brokers=2 -- \S+ suite\.cjs\n$/);
+  expect(read('matrix.xml')).toMatch(/tests="4" failures="1"[^]*name="as=2.8 brokers=2" time="[\d.]+"><failure/);
+  expect(read('summary.md')).toContain('| 2.8 | 2 | failed with exit code 7 |');
+  expect(read('evidence/as=4.0,brokers=2/requests.txt')).toContain('CreateTopics');
+}, 120_000);
+
+test('a cell reaches the brokers of tests, and names what a test has set itself', async () => {
+  const { code, output } = await run(
+    '--matrix brokers=2 --matrix sign-in=mtls --matrix num.partitions=4',
+    `for (const options of [{ cluster: { config: { 'num.partitions': 9 } } }, { config: { 'num.partitions': 2 } }]) {
+       const broker = await startBroker(options);
+       const kafka = client(broker.addresses, broker.security.kafkajs);
+       const { topics } = await using(kafka.admin(), (admin) =>
+         admin.createTopics({ topics: [{ topic: 'orders' }] }).then(() => admin.fetchTopicMetadata({ topics: ['orders'] })));
+       console.log(broker.security.signIn, String(await size(kafka)), String(topics[0].partitions.length));
+       await broker.stop();
+     }`,
+  );
+  expect([code, output.match(/^mtls \d.*/gm)]).toEqual([0, ['mtls 2 4', 'mtls 2 2']]);
+  expect(output).toContain("a test's broker has run without num.partitions=4, because the test sets num.partitions=2");
+}, 120_000);
+
+test('the variables of a way of signing in let a client in, and the wrong ones do not', async () => {
+  const { code, output } = await run(
+    '--matrix sign-in=oauthbearer,aws-msk-iam',
+    `const { spawnSync } = require('node:child_process');
+     const topics = (env) => spawnSync(process.execPath, [${JSON.stringify(COMMAND)}, 'topics'], { env }).status;
+     const wrong = Object.entries(env).flatMap(([name, value]) => (name.startsWith('WRONG_') ? [[name.slice(6), value]] : []));
+     console.log(env.KAFKA_SASL_MECHANISM, topics(env) === 0 ? 'in' : 'out', topics({ ...env, ...Object.fromEntries(wrong) }) === 0 ? 'in' : 'out');`,
+  );
+  expect([code, output.match(/^[A-Z_]+ .*/gm)]).toEqual([0, ['OAUTHBEARER in out', 'AWS_MSK_IAM in out']]);
+}, 120_000);
+
+test.each([
+  ['--as 2.8 --as 4.4', '--as is given twice'],
+  ['--as 2.8 --matrix as=4.4', 'both --matrix and another flag set as'],
+  ['--matrix as=2.7', 'as must be one of 2.8'],
+  ['--matrix num.partition=1,2', 'such as num.partitions'],
+  ['--matrix brokers=1,3 --data-dir data', 'new cluster in memory'],
+  ['--junit matrix.xml', '--junit needs --matrix'],
+])(
+  '%s is refused',
+  async (flags, text) => {
+    const { code, output } = await run(flags, `require('node:fs').writeFileSync('ran', '')`);
+    expect([code, output, existsSync(join(folder, 'ran'))]).toEqual([2, expect.stringContaining(text), false]);
+  },
+  60_000,
+);
+
+test('the rules of a coverage provoke the errors that it misses', async () => {
+  const suite = `
+    require('node:child_process').execFileSync(process.execPath, [${JSON.stringify(COMMAND)}, 'topics']);
+    await using(client().producer(), (producer) => producer.send({ topic: 'orders', messages: [{ value: 'tea' }] }));
+    const own = await startBroker({ topics: ['orders'] });
+    await own.produce('orders', 'coffee');
+    await size(client(own.addresses));
+    await own.stop();`;
+  type Coverage = { clients: { apis: object }[]; neverMet: { api: string; error: string; rule: object }[] };
+  await run('--topics orders --coverage first.json', suite);
+  const first = JSON.parse(read('first.json')) as Coverage;
+  expect(first.clients).toMatchObject([
+    { clientId: 'shop', apis: { ApiVersions: { versions: { 2: 2 } }, Produce: { versions: { 7: 1 } } } },
+  ]);
+  const open = first.neverMet.filter(({ api }) => api === 'Produce');
+  expect(open.map(({ error }) => error)).not.toContain('UNKNOWN_TOPIC_ID');
+  writeFileSync(join(folder, 'faults.json'), JSON.stringify(open.map(({ rule }) => rule)));
+  const { code } = await run('--topics orders --faults faults.json --matrix as=2.8,4.4 --coverage next.json', suite);
+  const next = JSON.parse(read('next.json')) as Coverage;
+  expect([code, open.length, next.neverMet.filter(({ api }) => api === 'Produce')]).toEqual([0, 6, []]);
+  expect(next.clients[0]?.apis).toMatchObject({
+    Produce: { versions: { 7: 14 }, errors: Object.fromEntries(open.map(({ error }) => [error, 2])) },
+  });
+}, 120_000);
