@@ -5,6 +5,7 @@ import {
   DescribeTopicPartitions,
   Fetch,
   FindCoordinator,
+  IncrementalAlterConfigs,
   JoinGroup,
   Metadata,
 } from '../../src/wire/messages/index.ts';
@@ -15,6 +16,27 @@ const UNSUPPORTED_VERSION = 35;
 const UNKNOWN_TOPIC_OR_PARTITION = 3;
 const COORDINATOR_NOT_AVAILABLE = 15;
 const INVALID_REPLICATION_FACTOR = 38;
+
+describe('before Kafka 4', () => {
+  test('there are no configs of groups, and no topic configs of later releases', async () => {
+    const wire = await client(await broker({ as: '2.8', topics: ['orders', 'bills'] }));
+    const set = (resourceType: number, resourceName: string, name: string) => ({
+      ...{ resourceType, resourceName },
+      configs: [{ name, configOperation: 0, value: '50000' }],
+    });
+    const resources = [
+      set(2, 'orders', 'retention.ms'),
+      set(2, 'bills', 'message.timestamp.after.max.ms'),
+      set(32, 'kitchen', 'consumer.session.timeout.ms'),
+    ];
+    const { responses } = await wire.request(IncrementalAlterConfigs, 1, { resources, validateOnly: false });
+    expect(Object.fromEntries(responses.map(({ resourceName, errorCode }) => [resourceName, errorCode]))).toEqual({
+      orders: 0,
+      bills: 40,
+      kitchen: 42,
+    });
+  });
+});
 
 describe('a broker that imitates an older release', () => {
   test('offers the APIs and versions that both releases support', async () => {

@@ -1,12 +1,8 @@
-/** An intended difference from Apache Kafka. */
-export interface Difference {
-  /** Matches the conversations and requests in which it appears: `API vN title: request`. */
-  readonly where: RegExp;
-  /** Matches the paths of the different fields. An empty path means the whole response. */
-  readonly path: RegExp;
-  readonly what: string;
-  readonly apache: string;
-  readonly ottla: string;
+import type { Listed } from './listed.ts';
+import { olderDifferences } from './older-differences.ts';
+
+/** An intended difference from the latest release. */
+interface Difference extends Listed {
   readonly reason: string;
 }
 
@@ -213,6 +209,17 @@ export function differencesPage(): string {
     '',
     'Some values differ between any two brokers: generated ids (topics, members, producers, fetch sessions,',
     'the cluster), ports, current timestamps, the order of unordered lists, and the text of error messages.',
+    '',
+    '## Older releases',
+    '',
+    'With `--as 2.8` and `--as 3.9`, the same requests are compared with Apache Kafka 2.8.2 on ZooKeeper and 3.9.1 on KRaft. These differences remain',
+    'besides those above. The consumer protocol of KIP-848, which 3.9 offers as a preview, is not compared.',
+    '',
+    '| What | Releases | Apache Kafka | Ottla |',
+    '| --- | --- | --- | --- |',
+    ...olderDifferences.map(
+      ({ what, releases, apache, ottla }) => `| ${what} | ${releases.join(', ')} | ${apache} | ${ottla} |`,
+    ),
     '',
   ].join('\n');
 }

@@ -1,4 +1,5 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
@@ -6,16 +7,19 @@ import { apis } from '../../../src/wire/messages/index.ts';
 import { answersApiVersions, Broker, FOLDER, repository } from '../../support/brokers.ts';
 import { asRecorded, Recording } from '../../support/recorded.ts';
 import { Tally } from '../../support/tally.ts';
+import { zookeeperKafka } from '../../tools/clone/sources.ts';
 import { mismatches } from './compare.ts';
 import type { Conversation } from './conversation.ts';
-import { differences, differencesPage, type Difference } from './differences.ts';
+import { differences, differencesPage } from './differences.ts';
+import type { Listed } from './listed.ts';
 import { pick } from './fit.ts';
+import { LEFT_OUT, OLDER_RELEASES, olderDifferences } from './older-differences.ts';
 import { conversations } from './lists/index.ts';
 import { untilShareCoordinators } from './share-member.ts';
 import { compareRandomRequests } from './random/index.ts';
 import { Report, describeMismatch } from './report.ts';
 import { fromSchema } from './schema/conversations.ts';
-import { Talk, type Address, type Step } from './talk.ts';
+import { isOffered, limitVersions, Talk, type Address, type Step } from './talk.ts';
 
 /** Configs for both brokers. The reference also gets those that a single node needs. */
 const settings = {
@@ -48,6 +52,7 @@ const atOnce = 8;
 /** After this time, the members and open transactions that conversations have left behind are expired. */
 const expirationMs = 75_000;
 const UNKNOWN_TRANSACTIONAL_ID = 105;
+const INVALID_PRODUCER_ID_MAPPING = 49;
 const ABORTED = 'the conversation was aborted';
 const docsPage = join(repository, 'docs/reference/differences.md');
 
@@ -56,6 +61,7 @@ const { values: options } = parseArgs({
     live: { type: 'boolean', default: false },
     record: { type: 'boolean', default: false },
     self: { type: 'boolean', default: false },
+    as: { type: 'string' },
     against: { type: 'string' },
     reference: { type: 'string' },
     report: { type: 'string', default: join(repository, 'compat-tests/.cache/answers.md') },
@@ -65,6 +71,11 @@ const { values: options } = parseArgs({
     write: { type: 'boolean', default: false },
   },
 });
+/** The release of Apache Kafka for `--as`. */
+const older = options.as === undefined ? undefined : OLDER_RELEASES[options.as];
+if (options.as !== undefined && older === undefined)
+  throw new Error(`--as takes ${Object.keys(OLDER_RELEASES).join(' or ')}`);
+const ofRelease = olderDifferences.filter(({ releases }) => releases.includes(options.as ?? ''));
 if (options.settings) {
   for (const [name, value] of Object.entries(settings)) console.log(`${name}=${value}`);
   process.exit();
@@ -83,8 +94,10 @@ const testedBroker = options.against ?? (options.self ? 'Apache Kafka' : 'Ottla'
 
 const tally = new Tally('answers');
 const report = new Report();
-const recording = new Recording<readonly Step[]>('answers');
-const seen = new Set<Difference>();
+const recording = new Recording<readonly Step[]>('answers', older);
+const seen = new Set<Listed>();
+const listedFor = (place: string, field: string): Listed | undefined =>
+  [...differences, ...ofRelease].find(({ where, path }) => where.test(place) && path.test(field));
 
 const nameOf = ({ api, title }: Conversation, version: number): string => `${api} v${version} ${title}`;
 
@@ -120,14 +133,14 @@ async function compare(
   };
   const steps = Math.min(referenceSteps.length, testedSteps.length);
   if (steps === 0) addDifference('no responses were compared');
-  if (referenceSteps.length !== testedSteps.length)
+  if (referenceSteps.length !== testedSteps.length && (older === undefined || listedFor(`${name}: `, '') === undefined))
     addDifference('the conversation was aborted with one broker, or has changed since it was recorded');
   for (let i = 0; i < steps; i++) {
     const [reference, tested] = [referenceSteps[i], testedSteps[i]];
     const label = reference?.label ?? '';
-    const listedHere = new Set<Difference>();
+    const listedHere = new Set<Listed>();
     const unexpected = mismatches(reference?.outcome, tested?.outcome).filter((each) => {
-      const listed = differences.find(({ where, path }) => where.test(`${name}: ${label}`) && path.test(each.path));
+      const listed = listedFor(`${name}: ${label}`, each.path);
       if (listed === undefined || options.self) return true;
       listedHere.add(listed);
       seen.add(listed);
@@ -135,16 +148,21 @@ async function compare(
     });
     report.count(api, version, listedHere, unexpected.length === 0);
     if (unexpected.length > 0) addDifference(`${label}: ${unexpected.map(describeMismatch).join('; ')}`);
-    if (label === ABORTED) addDifference(`${label}: ${String(reference?.outcome)}`);
+    // A conversation of an older release ends, with both brokers, where it needs something newer.
+    if (label === ABORTED && older === undefined) addDifference(`${label}: ${String(reference?.outcome)}`);
   }
   if (found.length === 0) tally.ok(`${name} (${steps})`);
   else tally.fail(name, `${found.length} differences: ${found.join('; ')}`);
 }
 
 async function compareAll(one: Address | undefined, other: Address): Promise<void> {
-  const generated = (await advertised(other)).flatMap(fromSchema);
+  const generated = [...(await advertised(other)).keys()]
+    .flatMap((apiKey) => apis.get(apiKey)?.name ?? [])
+    .flatMap(fromSchema);
   const chosen = [...generated, ...conversations]
     .flatMap((conversation) => conversation.versions.map((version) => ({ conversation, version })))
+    .filter(({ conversation, version }) => isOffered(conversation.api, version))
+    .filter(({ conversation, version }) => LEFT_OUT[options.as ?? '']?.test(nameOf(conversation, version)) !== true)
     .filter(({ conversation, version }) => new RegExp(options.only).test(nameOf(conversation, version)));
   const together = chosen.filter(({ conversation }) => !conversation.alone);
   const worker = async (): Promise<void> => {
@@ -158,14 +176,17 @@ async function compareAll(one: Address | undefined, other: Address): Promise<voi
     if (conversation.alone) await compare(one, other, conversation, version);
 }
 
-/** Returns the APIs that a broker lists in ApiVersions. */
-async function advertised(address: Address): Promise<string[]> {
-  const talk = new Talk(address, 'ApiVersions', 4, 'advertised');
+/** Returns the highest version of each API that a broker lists in ApiVersions. */
+async function advertised(address: Address): Promise<Map<number, number>> {
+  const talk = new Talk(address, 'ApiVersions', 3, 'advertised');
   const request = { clientSoftwareName: 'answers', clientSoftwareVersion: '1' };
   const answer = await talk.askUnrecorded('ApiVersions', request);
   talk.close();
-  const apiKeys = (pick(answer, 'apiKeys') ?? []) as readonly { readonly apiKey: number }[];
-  return apiKeys.flatMap(({ apiKey }) => apis.get(apiKey)?.name ?? []);
+  const apiKeys = (pick(answer, 'apiKeys') ?? []) as readonly {
+    readonly apiKey: number;
+    readonly maxVersion: number;
+  }[];
+  return new Map(apiKeys.map(({ apiKey, maxVersion }) => [apiKey, maxVersion]));
 }
 
 /**
@@ -176,31 +197,63 @@ async function createInternalTopics(address: Address): Promise<void> {
   const talk = new Talk(address, 'FindCoordinator', 6, 'createInternalTopics');
   const groups = Array.from({ length: 500 }, (_, i) => ({ groupId: `createInternalTopics-${i}` }));
   await talk.until('all group coordinators', async () => {
-    await talk.askUnrecorded('FindCoordinator', { coordinatorKeys: ['createInternalTopics'] });
+    await talk.askUnrecorded('FindCoordinator', {
+      key: 'createInternalTopics',
+      coordinatorKeys: ['createInternalTopics'],
+    });
     const producer = await talk.askUnrecorded('InitProducerId', { transactionalId: null, transactionTimeoutMs: 1 });
     if (pick(producer, 'errorCode') !== 0) return false;
-    const answer = await talk.askUnrecorded('OffsetFetch', { groups }, { version: 8 });
+    const answer = await talk.askUnrecorded(
+      'DescribeGroups',
+      { groups: groups.map(({ groupId }) => groupId) },
+      { version: 5 },
+    );
     return groups.every((_, i) => pick(answer, 'groups', i, 'errorCode') === 0);
   });
   const transactionalIds = groups.map(({ groupId }) => groupId);
   await talk.until('all transaction coordinators', async () => {
-    await talk.askUnrecorded('FindCoordinator', { keyType: 1, coordinatorKeys: ['createInternalTopics'] });
+    await talk.askUnrecorded('FindCoordinator', {
+      keyType: 1,
+      key: 'createInternalTopics',
+      coordinatorKeys: ['createInternalTopics'],
+    });
+    if (!isOffered('DescribeTransactions')) {
+      for (const transactionalId of transactionalIds)
+        if (pick(await talk.askUnrecorded('EndTxn', { transactionalId }), 'errorCode') !== INVALID_PRODUCER_ID_MAPPING)
+          return false;
+      return true;
+    }
     const answer = await talk.askUnrecorded('DescribeTransactions', { transactionalIds });
     return groups.every((_, i) => pick(answer, 'transactionStates', i, 'errorCode') === UNKNOWN_TRANSACTIONAL_ID);
   });
   const topic = await talk.topic('topic');
-  await untilShareCoordinators(talk, topic);
+  if (older === undefined) await untilShareCoordinators(talk, topic);
   const topics = [{ ...topic, partitions: [{ committedMetadata: '' }] }];
   await talk.askUnrecorded('OffsetCommit', { groupId: '', topics }, { version: 9 });
   talk.close();
 }
 
-const started: Broker[] = [];
+const started: { dispose(): Promise<void> }[] = [];
+
+async function startWithZooKeeper(): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), 'ottla-compat-'));
+  const kafka = await zookeeperKafka(1, folder, {
+    ...settings,
+    'log.dirs': settings['log.dirs'].replaceAll(FOLDER, folder),
+  });
+  started.push({ dispose: () => kafka.dispose().then(() => rmSync(folder, { recursive: true })) });
+  return kafka.addresses;
+}
 
 /** Returns the address of a running broker (HOST:PORT), or starts a broker. */
 async function addressOf(running: string | undefined, kind: 'apache' | 'ottla'): Promise<Address> {
   if (running === undefined) {
-    const broker = await Broker.start(kind, settings);
+    if (kind === 'apache' && options.as === '2.8') return addressOf(await startWithZooKeeper(), kind);
+    if (older !== undefined) process.env['KAFKA_VERSION'] = older;
+    const broker = await Broker.start(kind, {
+      ...settings,
+      ...(kind === 'ottla' && options.as && { 'ottla.as': options.as }),
+    });
     started.push(broker);
     return { host: '127.0.0.1', port: broker.port };
   }
@@ -216,6 +269,7 @@ try {
     isLive ? addressOf(options.reference, 'apache') : undefined,
     addressOf(options.against, options.self ? 'apache' : 'ottla'),
   ]);
+  if (older !== undefined) limitVersions(await advertised(other));
   await Promise.all([one ?? [], other].flat().map(createInternalTopics));
   await sleep(200);
   if (options.random === undefined || one === undefined) {
@@ -227,7 +281,7 @@ try {
   } else await compareRandomRequests([one, other], options.random, tally);
   if (options.record) recording.save(options.only === '');
   if (isCompleteRun) {
-    for (const difference of differences)
+    for (const difference of older === undefined ? differences : ofRelease)
       if (!seen.has(difference)) tally.fail(difference.what, 'this difference is listed but did not appear');
     await tally.check('docs/reference/differences.md is up to date (--write updates it)', () => {
       if (readFileSync(docsPage, 'utf8') !== differencesPage()) throw new Error('the page is out of date');

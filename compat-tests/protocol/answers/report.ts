@@ -1,5 +1,5 @@
 import type { Mismatch } from './compare.ts';
-import type { Difference } from './differences.ts';
+import type { Listed } from './listed.ts';
 
 /** An unexpected difference and the versions in which it appears. */
 interface UnexpectedDifference {
@@ -15,7 +15,7 @@ class ApiResults {
   /** Number of responses with only listed differences. */
   expected = 0;
   readonly unexpected = new Map<string, UnexpectedDifference>();
-  readonly listed = new Map<Difference, number>();
+  readonly listed = new Map<Listed, number>();
 }
 
 /** The number of compared responses by API, and the differences from Apache Kafka. */
@@ -23,7 +23,7 @@ export class Report {
   readonly #apis = new Map<string, ApiResults>();
 
   /** Counts a response; `expected` contains the listed differences in it. */
-  count(api: string, version: number, expected: ReadonlySet<Difference>, isEqual: boolean): void {
+  count(api: string, version: number, expected: ReadonlySet<Listed>, isEqual: boolean): void {
     const results = this.#resultsOf(api);
     results.versions.add(version);
     results.responses++;
@@ -60,7 +60,7 @@ export class Report {
       row([api, span([...versions]), responses, equal, expected, responses - equal - expected]),
     );
     return [
-      `# Responses of ${broker} compared with Apache Kafka 4.4`,
+      `# Responses of ${broker} compared with Apache Kafka`,
       '',
       `${this.responses} responses compared field by field. "Listed" refers to docs/reference/differences.md.`,
       '',

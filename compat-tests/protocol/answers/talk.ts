@@ -34,6 +34,22 @@ const byName = new Map<string, Api>([...apis.values()].map((each) => [each.name,
 /** Apache Kafka hides the latest version of InitProducerId, which is unstable. */
 const highest = (api: Api): number => api.request.versions[1] - (api.latestVersionUnstable ? 1 : 0);
 
+/** The highest version of each API of an older release, by API key. Undefined for the latest release. */
+let offered: ReadonlyMap<number, number> | undefined;
+
+/** Lowers the versions of all further requests to those of an older release. */
+export function limitVersions(highestByKey: ReadonlyMap<number, number>): void {
+  offered = highestByKey;
+}
+
+export const isOffered = (name: string, version = 0): boolean =>
+  offered === undefined || version <= (offered.get(apiNamed(name).apiKey) ?? -1);
+
+function limited(api: Api, version: number): number {
+  if (!isOffered(api.name, api.request.versions[0])) throw new Error(`the release has no ${api.name}`);
+  return Math.min(version, offered?.get(api.apiKey) ?? version);
+}
+
 export function apiNamed(name: string): Api {
   const api = byName.get(name);
   if (api === undefined) throw new Error(`unknown API ${name}`);
@@ -115,7 +131,7 @@ export class Talk {
   /** Sends a request without recording the response, for preparation. Returns undefined if the broker closed the connection. */
   async askUnrecorded(name: string, value: Fields, options: Options = {}): Promise<Fields | 'no response' | undefined> {
     const api = apiNamed(name);
-    const version = options.version ?? (name === this.#api ? this.version : highest(api));
+    const version = limited(api, options.version ?? (name === this.#api ? this.version : highest(api)));
     const header = { correlationId: 7, clientId: options.clientId ?? 'talk' };
     const body = fit(api.request.shape, version, value);
     const frame = Buffer.concat(encodeRequestFrame(api.request, version, header, body as never));
@@ -172,7 +188,7 @@ export class Talk {
     this.steps.push(step);
     const encoded = requests.map(({ api: name, value, version, withoutResponse = false }, correlationId) => {
       const api = apiNamed(name);
-      const v = version ?? (name === this.#api ? this.version : highest(api));
+      const v = limited(api, version ?? (name === this.#api ? this.version : highest(api)));
       const body = fit(api.request.shape, v, value);
       const frame = encodeRequestFrame(api.request, v, { correlationId, clientId: 'talk' }, body as never);
       return { api, version: v, withoutResponse, frame: Buffer.concat(frame) };
@@ -275,10 +291,14 @@ export class Talk {
     await sleep(30);
   }
 
-  /** Calls `isTrue` until it returns true. Throws after a minute. */
+  /** Calls `isTrue` until it returns true. Throws after a minute, or sooner for an older release, which lacks much. */
   async until(what: string, isTrue: () => Promise<boolean>): Promise<void> {
-    for (const deadline = Date.now() + 60_000; !(await isTrue()); await sleep(10)) {
-      if (Date.now() > deadline) throw new Error(`waited a minute for ${what}`);
+    for (
+      const deadline = Date.now() + (offered === undefined || what.startsWith('all ') ? 60_000 : 15_000);
+      !(await isTrue());
+      await sleep(10)
+    ) {
+      if (Date.now() > deadline) throw new Error(`waited in vain for ${what}`);
     }
   }
 

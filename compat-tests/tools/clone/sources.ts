@@ -53,8 +53,8 @@ export async function currentKafka(count: number, folder: string): Promise<Sourc
   };
 }
 
-/** Apache Kafka 2.8 with ZooKeeper. */
-export async function zookeeperKafka(count: number, folder: string): Promise<Source> {
+/** Apache Kafka 2.8 with ZooKeeper. @param own the configs of a test that needs no compaction and no ACLs */
+export async function zookeeperKafka(count: number, folder: string, own?: object): Promise<Source> {
   const classPath = await zookeeperKafkaClassPath();
   const start = (name: string, main: string, configs: object): Program => {
     const file = join(folder, `${name}.properties`);
@@ -73,22 +73,24 @@ export async function zookeeperKafka(count: number, folder: string): Promise<Sou
   const ports = await Promise.all(Array.from({ length: count }, freePort));
   const brokers = ports.map((port, index) =>
     start(`broker${index + 1}`, 'kafka.Kafka', {
-      ...COMPACTION,
       'broker.id': index + 1,
       listeners: `PLAINTEXT://127.0.0.1:${port}`,
       'log.dirs': join(folder, `broker${index + 1}`),
       'zookeeper.connect': `127.0.0.1:${clientPort}`,
       'zookeeper.connection.timeout.ms': 120_000,
       'zookeeper.session.timeout.ms': 10_000,
-      'default.replication.factor': count,
-      'offsets.topic.replication.factor': count,
-      'offsets.topic.num.partitions': 3,
-      'transaction.state.log.replication.factor': count,
-      'transaction.state.log.min.isr': 1,
-      'transaction.state.log.num.partitions': 3,
-      'group.initial.rebalance.delay.ms': 0,
-      'authorizer.class.name': 'kafka.security.authorizer.AclAuthorizer',
-      'allow.everyone.if.no.acl.found': true,
+      ...(own ?? {
+        ...COMPACTION,
+        'default.replication.factor': count,
+        'offsets.topic.replication.factor': count,
+        'offsets.topic.num.partitions': 3,
+        'transaction.state.log.replication.factor': count,
+        'transaction.state.log.min.isr': 1,
+        'transaction.state.log.num.partitions': 3,
+        'group.initial.rebalance.delay.ms': 0,
+        'authorizer.class.name': 'kafka.security.authorizer.AclAuthorizer',
+        'allow.everyone.if.no.acl.found': true,
+      }),
     }),
   );
   for (const [index, broker] of brokers.entries())

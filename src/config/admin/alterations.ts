@@ -3,7 +3,7 @@ import { clientMetricsConfigs } from '../definitions/client-metrics.ts';
 import type { ConfigDefinition, ConfigProblem, Properties } from '../definitions/definition.ts';
 import { groupConfigs, STREAMS_ASSIGNOR } from '../definitions/groups.ts';
 import { withOlderLimit } from '../definitions/older-limits.ts';
-import { imitatesBeforeKafka4, removedTopicConfigs } from '../definitions/removed-topic-configs.ts';
+import { imitatesBeforeKafka4, isOfLaterRelease, removedTopicConfigs } from '../definitions/removed-topic-configs.ts';
 import { wholeNumber } from '../definitions/text.ts';
 import { topicConfigs } from '../definitions/topics.ts';
 import { configSource, type BrokerConfig } from '../effective/broker-config.ts';
@@ -33,6 +33,7 @@ export function validateTopicConfigs(
     // A topic keeps the configs that it got from an older release.
     if (definition !== undefined && (imitatesBeforeKafka4(broker) || existing.get(name) === text))
       definitions.set(name, withOlderLimit(definition));
+    if (isOfLaterRelease(name, broker) && existing.get(name) !== text) definitions.delete(name);
   }
   const problems = badValues('Unknown topic config name', definitions, overrides);
   return as('INVALID_CONFIG', problems.length > 0 ? problems : brokenTopicRules(overrides, broker, existing));

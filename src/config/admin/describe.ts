@@ -4,7 +4,7 @@ import type { ConfigDefinition, ConfigType, Properties } from '../definitions/de
 import { groupConfigs, groupSynonym, STREAMS_ASSIGNOR } from '../definitions/groups.ts';
 import { withCommas } from '../definitions/text.ts';
 import { withOlderLimit } from '../definitions/older-limits.ts';
-import { imitatesBeforeKafka4, removedTopicConfigs } from '../definitions/removed-topic-configs.ts';
+import { imitatesBeforeKafka4, isOfLaterRelease, removedTopicConfigs } from '../definitions/removed-topic-configs.ts';
 import { topicConfigs, topicSynonyms, type TopicConfigName } from '../definitions/topics.ts';
 import { configSource, type BrokerConfig, type ConfigSource } from '../effective/broker-config.ts';
 import { streamsAssignorNames } from '../effective/group-config.ts';
@@ -70,7 +70,7 @@ export function describeTopic(config: BrokerConfig, overrides: Properties): Desc
     : topicConfigs.values();
   for (const definition of definitions) {
     const own = ownText(definition, overrides);
-    if (definition.internal && own === undefined) continue;
+    if ((definition.internal || isOfLaterRelease(definition.name, config)) && own === undefined) continue;
     const synonym = topicSynonyms[definition.name as TopicConfigName];
     entries.push(describedResource(config, definition, own, configSource.topic, synonym));
   }

@@ -1,4 +1,4 @@
-/** The topic configs that Kafka 4 has removed. They exist while the broker imitates an older release. */
+/** The topic configs of releases before Kafka 4. Those that it has removed exist while the broker imitates such a release. */
 
 import { boolean, define, long, string, type Properties } from './definition.ts';
 
@@ -12,6 +12,20 @@ export const imitatesBeforeKafka4 = ({
 }: {
   readonly layers: readonly { readonly properties: Properties }[];
 }): boolean => isBeforeKafka4(layers.at(-1)?.properties.get(IMITATED_RELEASE));
+
+/** The first release with each of the younger configs. Those of tiered storage are left out, because it works with every release. */
+const FIRST_RELEASES: readonly (readonly [RegExp, number])[] = [
+  [/^message\.timestamp\.(before|after)\.max\.ms$/, 3.6],
+  [/^compression\.\w+\.level$/, 3.8],
+  [/^remote\.log\.(copy\.disable|delete\.on\.disable)$/, 3.9],
+  [/^(errors\.deadletterqueue\.|max\.decompressed\.|remote\.copy\.lag\.)/, 4],
+];
+
+/** Whether the imitated release does not have this topic config yet. */
+export function isOfLaterRelease(name: string, broker: Parameters<typeof imitatesBeforeKafka4>[0]): boolean {
+  const release = Number(broker.layers.at(-1)?.properties.get(IMITATED_RELEASE) || Infinity);
+  return FIRST_RELEASES.some(([names, first]) => release < first && names.test(name));
+}
 
 const DOWN_CONVERSION = 'message.downconversion.enable';
 export const TIMESTAMP_DIFFERENCE = 'message.timestamp.difference.max.ms';

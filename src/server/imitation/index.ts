@@ -28,6 +28,8 @@ export async function imitate(
   const rewriting: Interceptor[] = [];
   if (imitated !== undefined && isBeforeKafka4(release)) {
     const { removedVersions } = await import('./removed/removed-versions.ts');
+    const { olderResponses } = await import('./older-responses.ts');
+    stages.push(olderResponses(Number(release)));
     const ofTopic = (topic: string): boolean => convertsDown(image().configs.of(ConfigResourceType.topic, topic));
     rewriting.push(removedVersions(imitated, { clock, replicas, convertsDown: ofTopic }));
   }

@@ -71,10 +71,11 @@ export const defaultsOf = ({ release }: ImitationSettings): ReadonlyMap<string, 
 
 /**
  * A new cluster that imitates an older release starts with the feature levels of 4.3, so that brokers of 4.3 can join it. In 4.1,
- * share groups are a preview that an operator must enable.
+ * share groups are a preview that an operator must enable. Before Kafka 4, a producer whose transaction has timed out stays fenced.
  */
 export function featureLimitsOf(given: ReadonlyMap<string, string>): ReadonlyMap<string, number> {
   const { release } = readImitation(given).settings;
   if (release === undefined) return new Map();
-  return new Map(Object.entries({ 'metadata.version': 30, 'share.version': release === '4.1' ? 0 : 1 }));
+  const limits = new Map(Object.entries({ 'metadata.version': 30, 'share.version': release === '4.1' ? 0 : 1 }));
+  return isBeforeKafka4(release) ? limits.set('transaction.version', 1) : limits;
 }
