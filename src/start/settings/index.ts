@@ -24,7 +24,7 @@ export {
   type ClusterFolders,
 } from './folders.ts';
 export type { ContentsTarget, InitialContents, ScramUser, ScriptResult } from './initial-contents.ts';
-export { axisProblem, cellsOf, isConfigAxis, matrixOf, settingsOfCell, valueOfAxis, withCell } from './matrix.ts';
+export { axisProblem, cellsOf, matrixOf, settingsOfCell, valueOfAxis, withCell } from './matrix.ts';
 export { CONFIGS_OF_ONE_NODE } from './one-node-configs.ts';
 export { propertiesText } from './properties-text.ts';
 export { refuseRemoteStorage } from './remote-storage.ts';

@@ -18,8 +18,6 @@ const CHOICES = new Map<string, readonly [readonly string[], string]>([
   ['sign-in', [SIGN_IN_WAYS, `one of ${SIGN_IN_WAYS.join(', ')}`]],
 ]);
 
-export const isConfigAxis = (axis: string): boolean => !CHOICES.has(axis);
-
 /** Undefined for a valid axis. */
 export function axisProblem(axis: string, values: readonly string[]): string | undefined {
   if (values.length === 0) return `${axis} needs at least one value`;
