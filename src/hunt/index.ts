@@ -5,15 +5,14 @@ import { readFaults } from '../test-kit/index.ts';
 import { faultOf, type Fault } from './faults/kinds.ts';
 import { SHARE_OF_SEARCH } from './report/coverage.ts';
 import { describeProblem } from './report/finding.ts';
+import { describeReplays, rulesOf } from './report/replays.ts';
 import { EXIT_CODES, found, inconclusive, junitOf, textOf, type Result } from './report/result.ts';
 import type { HuntOptions, Session } from './results/options.ts';
 import type { Baseline } from './results/run.ts';
-import { progressMsOf } from './results/standstill.ts';
 import type { Problem, Verdict } from './results/verdict.ts';
 import { learn } from './search/learning.ts';
 import { Search, tryPlan } from './search/search.ts';
 import { shrink } from './search/shrinking.ts';
-import { QUIET } from './service/pauses.ts';
 
 export { idsNamed } from './faults/kinds.ts';
 export type { HuntFlags } from './results/options.ts';
@@ -34,7 +33,7 @@ export async function hunt(options: HuntOptions): Promise<number> {
     process.stderr.write(`ottla: ${seconds.padStart(3)} s  ${printable(text)}\n`);
   };
   try {
-    // The report of an earlier hunt must not stand for one that is killed.
+    // The report of an earlier hunt must not remain if this one is killed.
     save(inconclusive('The hunt has not ended.'));
   } catch (error) {
     process.stderr.write(`ottla: cannot write ${options.junit}: ${messageOf(error)}\n`);
@@ -83,54 +82,54 @@ async function huntIn(session: Session): Promise<Hunted> {
   if ('outcome' in verdict) return { result: verdict };
   const problem = verdict.problem as Problem;
   const lines = describeProblem(problem, verdict.run, search.baseline);
-  if (given !== undefined)
-    return { result: found(problem.headline, [...lines, '', `The faults are those of ${file}.`]) };
-  return { result: found(problem.headline, lines), replay: () => replay(session, search.baseline, verdict) };
+  const { options } = session;
+  if (file !== undefined) {
+    const ofFile = [`The run had these faults of ${file}:`, ...rulesOf(verdict.run.faults)];
+    return {
+      result: found(problem.headline, [...lines, '', ...ofFile, 'To repeat it:', `  ${options.commandLine(file)}`]),
+    };
+  }
+  const { plan, faults } = verdict.run;
+  const ofRun = `The run had ${counted(faults.length, 'fault')} (${plan.name}).`;
+  return {
+    result: found(problem.headline, [...lines, '', ofRun, ...saveFaults(options, faults)]),
+    replay: () => replay(session, search.baseline, verdict),
+  };
 }
 
-/** Returns the lines that stand in for the file if it cannot be written. */
-function saveFaults(path: string, faults: readonly Fault[]): string[] | undefined {
-  const json = `[\n${faults.map(({ rule }) => `  ${JSON.stringify(rule)}`).join(',\n')}\n]\n`;
+/** Returns the lines with the command that repeats them. If the file cannot be written, they also have its content. */
+function saveFaults({ save, commandLine }: HuntOptions, faults: readonly Fault[]): string[] {
+  const json = `[\n${rulesOf(faults).join(',\n')}\n]\n`;
+  const command = `  ${commandLine(save)}`;
   try {
-    return void writeReport(path, json);
+    writeReport(save, json);
+    return [`The faults are saved in ${save}. To repeat them, also as a regression test:`, command];
   } catch (error) {
-    return [`${path} cannot be written: ${messageOf(error)}`, ...json.split('\n')];
+    const lines = json.trimEnd().split('\n');
+    return [
+      `${save} cannot be written: ${messageOf(error)}`,
+      ...lines,
+      'To repeat the faults, save them there, and run:',
+      command,
+    ];
   }
 }
 
 async function replay(search: Session, baseline: Baseline, first: Verdict): Promise<string[]> {
-  const { save, replay: commandLine, time } = search.options;
+  const { options, say } = search;
   // The finding is printed by now, so the replays of a late one can take their whole share of the time.
-  const session = { ...search, endMs: Math.max(search.endMs, now() + time * (1 - SHARE_OF_SEARCH)) };
-  const all = first.run.faults;
-  if (saveFaults(save, all) === undefined)
-    session.say(`the faults are in ${save}. Replays now look for fewer; Ctrl-C skips that`);
-  const hasTimeFor = (runs: number, { run }: Verdict): boolean => {
-    const idleMs = run.startMs + run.durationMs - Math.max(progressMsOf(run.history), run.commandStartMs);
-    // A replay waits less at its end.
-    return now() + runs * (run.durationMs - Math.max(idleMs - QUIET.partial, 0)) < session.endMs;
-  };
+  const session = { ...search, endMs: Math.max(search.endMs, now() + options.time * (1 - SHARE_OF_SEARCH)) };
+  say('Replays now look for fewer faults; Ctrl-C skips that');
+  const hasTimeFor = (runs: number, { run }: Verdict): boolean => now() + runs * run.durationMs < session.endMs;
   const run = async (faults: readonly Fault[]): Promise<Verdict | undefined> => {
     const verdict = await tryPlan(
       session,
       baseline,
-      { name: 'replay', faults, isReplay: true },
+      { name: 'replay', faults },
       `replay of ${counted(faults.length, 'rule')}`,
     );
-    return verdict.run.ending === 'late' ? undefined : verdict;
+    return verdict.run.ending === 'out of time' ? undefined : verdict;
   };
-  const { faults, isSmallest, runs, failures } = await shrink(first, { run, hasTimeFor });
-  const replays =
-    runs === 0 ? 'No time was left to replay them.' : `They reproduce it in ${failures} of ${counted(runs, 'replay')}.`;
-  const needed = faults.length === all.length ? `${all.length}` : `${faults.length} of the ${all.length}`;
-  const offer =
-    failures > 0
-      ? [`They are saved in ${save}. As a regression test:`, `  ${commandLine}`]
-      : [`They are saved in ${save}. No replay has shown the problem again, so they are no regression test.`];
-  return [
-    `Faults: ${needed} in the run with ${first.run.plan.name}. ${replays}`,
-    ...(faults.length < all.length ? faults.map(({ rule }) => `  ${JSON.stringify(rule)}`) : []),
-    ...(isSmallest ? [] : ['Fewer may be enough; a longer --time would tell.']),
-    ...(saveFaults(save, faults) ?? offer),
-  ];
+  const shrunk = await shrink(first, { run, hasTimeFor });
+  return [...describeReplays(shrunk, first.run.faults.length), ...saveFaults(options, shrunk.faults)];
 }

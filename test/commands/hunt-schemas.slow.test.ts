@@ -71,7 +71,7 @@ const KILL = { api: 'OffsetCommit', call: 1, kill: 'after' };
       'skipping',
       OUTAGE,
       3,
-      /new schema id 2[^]*prints: a bad record[^]*handled like a record that cannot be decoded/,
+      /new schema id 2[^]*prints: a bad record[^]*works again/,
     ],
     [
       'passes a service that waits for the registry',

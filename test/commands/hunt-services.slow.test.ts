@@ -47,7 +47,6 @@ const program = bundled(
   });
   async function consume() {
     if (registry) await new Promise((done) => require('node:http').get(registry + '/subjects', (response) => done(response.resume())));
-    if (mode === 'wiping') fs.writeFileSync(table, '');
     if (mode === 'alone') await new Promise((done, fail) => require('node:net').createServer().on('error', fail).listen('\\0' + table, done));
     await consumer.subscribe({ topic: 'orders', fromBeginning: true });
     await consumer.run({ eachBatch: async ({ batch, resolveOffset, commitOffsetsIfNecessary, uncommittedOffsets }) => {
@@ -148,7 +147,7 @@ const LIMIT_MS = 300_000;
     'finds a line that is lost after the first commit in its first run, and prints how to repeat that',
     async () => {
       const story =
-        /run 1, seed 1, a kill after a commit \(1 fault\)[^]*FOUND: 1 of 6 lines of the results is lost[^]*"\|order-0"[^]*after OffsetCommit 1[^]*committed before its result[^]*replay of 1 rule[^]*ottla hunt --app .* --results .* --reset .* --input orders=\S+ --wait 1s --faults \S+\n$/;
+        /run 1, seed 1, a kill after a commit \(1 fault\)[^]*FOUND: 1 of 6 lines of the results is lost[^]*"\|order-0"[^]*after the 1st OffsetCommit request[^]*delivered once, and committed[^]*--faults [^]*replay of 1 rule[^]*3 of 3 replays failed[^]*ottla hunt --app .* --results .* --reset .* --input orders=\S+ --wait 1s --faults \S+\n$/;
       expect(await hunt(...withTable('early'), ...input)).toEqual([3, expect.stringMatching(story)]);
     },
     LIMIT_MS,
@@ -178,20 +177,20 @@ const LIMIT_MS = 300_000;
       expect(output).toMatch(/Control: with another name in .*"order-2", 1 of 6 lines of the results changed/);
       expect(output).toContain('Tried: a rolling deployment.');
       expect(output).toMatch(
-        /Not tried: a long outage \(38 s\)\. It needs --time \d+m --runs \d+, or alone --only broker-long-outage/,
+        /Not tried: a long outage of the brokers \(38 s\)\. It needs --time \d+m --runs \d+, or alone --only broker-long-outage/,
       );
-      expect(output).toMatch(/Not tried, for lack of a producer .*: moving leaders/);
+      expect(output).toMatch(/Not tried, for lack of a producer .*: moving partition leaders/);
     },
     LIMIT_MS,
   );
 
   test.concurrent.each([
     [
-      'blames a commit after SIGTERM',
+      'shows a commit after SIGTERM',
       withTable('leaving'),
       { api: 'OffsetCommit', call: 1, deploy: 'restart' },
       3,
-      /gets SIGTERM[^]*instance 1 exits with 0\n[^]*Cause: The offset of the input was committed before/,
+      /gets SIGTERM[^]* commits [^]*instance 1 exits with 0\n[^]*delivered once, and committed/,
     ],
     [
       'replaces a service that cannot run twice',
@@ -208,18 +207,11 @@ const LIMIT_MS = 300_000;
       /without the words that vary[^]*order-1"/,
     ],
     [
-      'blames a start that removes results',
-      withTable('wiping'),
-      KILL,
-      3,
-      /printed the result before the restart[^]*deletes or replaces its stored results/,
-    ],
-    [
-      'does not blame the producer of a consumer without a group',
+      'shows that a consumer without a group begins at the end',
       app('following'),
       { api: 'Produce', call: 1, kill: 'before' },
       3,
-      /it has no group[^]*Cause: The consumer has no group/,
+      /instance 2 begins at the end of orders-0, at offset \d; it has no group/,
     ],
     [
       'cannot judge results that it does not see',
@@ -258,14 +250,14 @@ const LIMIT_MS = 300_000;
   );
 
   test.concurrent(
-    'waits less for a service that never fetches once it knows that, and says that it died with a record',
+    'waits less for a service that never fetches once it knows that, and finds the record that it held at a kill',
     async () => {
       const inbox = mkdtempSync(join(folder, 'inbox-'));
       const command = ['--', 'sh', '-c', `date +%s%3N >> ${inbox}.times; cd ${inbox} && touch a b c`];
       const kill = faults({ api: 'Produce', call: 2, kill: 'before' });
       expect(await hunt(...app('accepting', inbox), ...kill, ...command)).toEqual([
         3,
-        expect.stringContaining('- The application confirms a request before a broker has stored its record'),
+        expect.stringMatching(/bills \w+ lost[^]*is killed just before the 2nd Produce request/),
       ]);
       const starts = readFileSync(`${inbox}.times`, 'utf8').matchAll(/(\d+) (\d+)\n/g);
       const waits = [...starts].map(([, service, command]) => Number(command) - Number(service));

@@ -50,7 +50,10 @@ const program = bundled(
     });
   consumer.subscribe({ topic: 'orders', fromBeginning: true }).then(() => consumer.run({
     autoCommit: mode !== 'batching',
+    eachBatchAutoResolve: mode !== 'resolving',
     eachBatch: async ({ batch, resolveOffset }) => {
+      if (mode === 'resolving')
+        return Promise.allSettled(batch.messages.map(({ value, offset }, at) => sleep(100 * at).then(() => call('/set/' + JSON.parse(value).id + '/1')).then(() => resolveOffset(offset))));
       try {
         for (const { value, offset } of batch.messages) {
           // As an error handler does that repeats the batch before it skips the bad record.
@@ -111,63 +114,70 @@ const LIMIT_MS = 300_000;
       'adding',
       faults(KILL),
       3,
-      /Expected: the text "tea 8"\nActual: +the text "tea \d+"\n[^]*was delivered twice[^]*their number is 8[^]*is applied again/,
+      /Expected: the text "tea 8"\nActual: +the text "tea \d+"\n[^]*was delivered twice[^]*expected 8 is the count of all 8 records/,
+    ],
+    [
+      'finds a record whose request fails while a later one of its batch succeeds',
+      'resolving',
+      failing({ fail: 'hang', for: '1 s' }),
+      3,
+      /"order-2 1"[^]*"GET .set.order-2.1" to STOCK_URL, and gets no response[^]*order-3.1" to STOCK_URL, and gets a response/,
     ],
     [
       'finds the records that are dropped in an outage of a dependency',
       'careless',
       failing(OUTAGE),
       3,
-      /lost[^]*STOCK_URL closes its connections[^]*works again[^]*A failed write is logged/,
+      /lost[^]*STOCK_URL closes its connections[^]*works again/,
     ],
     [
       'finds a write that is repeated after a lost response',
       'adding',
       failing({ fail: 'cut' }),
       3,
-      /"tea 9"[^]*its response is lost[^]*repeats a write that has taken effect/,
+      /"tea 9"[^]*FAULT: at "GET .add.tea.1", the response is lost/,
     ],
     [
       'finds a write that is dropped if its connection breaks before it, and not after it',
       'careless',
       ['--dependency', 'STOCK_URL', '--only', 'dependency-cut'],
       3,
-      /1 of 8 lines of the results is lost[^]*breaks before it gets request 1 since[^]*\n {2}\{.*"position":1,"break":"before"\}\nThey/,
+      /1 of 8 lines of the results is lost[^]*breaks before it gets request 1 of those that followed offset 1 [^]*\(1 of \d\):\n {2}\{.*"position":1,"break":"before"\}\nWith/,
     ],
     [
       'passes a service that outlives each break, and says where they were',
       'careful',
       ['--dependency', 'STOCK_URL', '--only', 'dependency-cut'],
       0,
-      /Broken: the connection to STOCK_URL, before and after request 1 of a record\.\n/,
+      /connection to STOCK_URL broke before and after request 1 of those that follow a record\.\n/,
     ],
     [
       'finds the old value that a frozen instance writes',
       'replacing',
       failing({ freeze: true }),
       3,
-      /"tea 37"[^]*in place of the frozen one[^]*expected line before the frozen instance woke up[^]*still writes what it holds/,
+      /"tea 37"[^]*in place of the frozen one[^]*expected line before the frozen instance woke up/,
     ],
     [
       'finds a good record that is dropped with a bad one',
       'dropping',
       faults(BAD_RECORD),
       3,
-      /"order-3 1"[^]*Batch: .*unparsable[^]*other records of its batch/,
+      /"order-3 1"[^]*Batch: .*unparsable/,
     ],
     [
       'finds a good record that is repeated with a bad one',
       'repeating',
       faults(BAD_RECORD),
       3,
-      /"tea 268"\nActual: +the text "tea \d+"\n[^]*their sum is 268[^]*repeat records that it has applied/,
+      /"tea 268"\nActual: +the text "tea \d+"\n[^]*expected 268 is the sum of all 8 records. The actual \d+ is \d+ higher/,
     ],
     [
       'finds a good record that is dropped with a tombstone',
       'dropping',
       faults({ topic: 'orders', tombstone: 4 }),
       3,
-      /Batch: .*no value.*\n.*a tombstone.* is written.*\n.* gets offsets[^]*other records of its batch/,
+      /Batch: .*no value.*\nTimeline:\n.*a tombstone.* is written.*\n.* gets offsets/,
     ],
     ['only states a stop at a bad record', 'careful', faults(BAD_RECORD), 0, /stops at the bad record.*--fail-on-stop/],
     [
@@ -175,7 +185,7 @@ const LIMIT_MS = 300_000;
       'batching',
       faults({ api: 'OffsetCommit', call: 1, kill: 'after' }),
       3,
-      /committed before its result was stored/,
+      /lost[^]*killed just after the 1st OffsetCommit/,
     ],
   ])(
     '%s',
@@ -220,7 +230,9 @@ const LIMIT_MS = 300_000;
     async () => {
       expect(await hunt(stock('careful'), [], ORDERS.with(5, 'tea'))).toEqual([
         1,
-        expect.stringContaining('It stands still at offset 5 of orders-0, which has value "tea".'),
+        expect.stringMatching(
+          /waits up to 65 s for a commit[^]*It stands still at offset 5 of orders-0, which has value "tea"\./,
+        ),
       ]);
     },
     LIMIT_MS,

@@ -96,10 +96,12 @@ const LIMIT_MS = 300_000;
       const [code, output] = await hunt(['--seed', '7', '--junit', junit], ...shop('careless'));
       expect([code, output]).toEqual([
         3,
-        expect.stringMatching(/FOUND: \d of 4 records of orders \w+ lost[^]*FAULT: [^]*Fix: [^]*replay of 1 rule/),
+        expect.stringMatching(
+          /FOUND: \d of 4 records of orders \w+ lost[^]*FAULT: [^]*usual mistakes[^]*replay of 1 rule/,
+        ),
       ]);
       expect(JSON.parse(readFileSync(join(folder, 'found.json'), 'utf8'))).toHaveLength(1);
-      expect(readFileSync(junit, 'utf8')).toMatch(/<failure message="FOUND: \d of 4[^]*They are saved in/);
+      expect(readFileSync(junit, 'utf8')).toMatch(/<failure message="FOUND: \d of 4[^]*replays failed[^]*are saved in/);
     },
     LIMIT_MS,
   );
@@ -109,7 +111,7 @@ const LIMIT_MS = 300_000;
     async () => {
       const app = ['--app', shop('billing').join(' '), ...faults({ api: 'OffsetCommit', call: 2, kill: 'after' })];
       const story =
-        /bills is lost[^]*"order 1"[^]*commits orders-0 up to and including offset 1[^]*instance 2 starts[^]*committed before its result/;
+        /bills is lost[^]*"order 1"[^]*commits orders-0 up to and including offset 1[^]*instance 2 starts[^]*delivered once, and committed/;
       expect(await hunt(app, ...shop('careful'))).toEqual([3, expect.stringMatching(story)]);
     },
     LIMIT_MS,
@@ -160,7 +162,7 @@ const LIMIT_MS = 300_000;
       ['--fail-on-duplicates'],
       { api: 'Produce', call: 2, close: 'after' },
       3,
-      /not idempotent/,
+      /more often than in a calm run: at[^]*stored, but it gets no response\n[^]*acknowledged/,
     ],
     ['reports a failed command, but no loss', 'loud', [], REFUSAL, 3, /FOUND: the command exited with 1/],
     [

@@ -3,6 +3,7 @@ import { faultOf, type Fault } from '../../src/hunt/faults/kinds.ts';
 import { baselineOf } from '../../src/hunt/results/baseline.ts';
 import { OpenHistory, RESULTS, type History, type StoredRecord } from '../../src/hunt/history/history.ts';
 import type { Baseline, Run } from '../../src/hunt/results/run.ts';
+import type { RelayedRequest } from '../../src/hunt/service/relay.ts';
 
 /** @param texts each is `value` or `key=value` */
 export const recordsOf = (topicName: string, texts: readonly string[]): StoredRecord[] =>
@@ -13,6 +14,15 @@ export const recordsOf = (topicName: string, texts: readonly string[]): StoredRe
   });
 
 export const faultsOf = (...rules: object[]): Fault[] => rules.map(faultOf);
+
+/** A request to a dependency, long after the sign-in of its connection. */
+export const requestOf = (text: string, changes: Partial<RelayedRequest> = {}): RelayedRequest => ({
+  atMs: -1,
+  text,
+  numberInConnection: 100,
+  isAnswered: true,
+  ...changes,
+});
 
 export const ORDERS = ['order-1', 'order-2', 'order-3'];
 
@@ -32,7 +42,7 @@ export const runOf = (history: History, changes: Partial<Run> = {}): Run => ({
   faults: [],
   faultEvents: [],
   exitCode: 0,
-  commandLines: [],
+  command: undefined,
   instances: [],
   findings: [],
   hasClient: true,

@@ -2,6 +2,7 @@
 import { execFileSync, fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
+import { unknownLinesOf } from '../../compat-tests/test-kit/hunt/report-checker.ts';
 import { COMMAND, endAll } from './command.ts';
 
 const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
@@ -21,6 +22,9 @@ export async function runHunt(flags: readonly string[], env: NodeJS.ProcessEnv =
     host.once('message', resolve).once('exit', (code) => reject(new Error(`the hunt has crashed with ${code}`)));
   });
   idle.push(host.removeAllListeners('exit'));
+  const [code, output] = result;
+  const unknown = code === 0 || code === 3 ? unknownLinesOf(output.replace(/^ottla: .*/gm, '')) : [];
+  if (unknown.length > 0) throw new Error(`the checker of reports does not know these lines:\n${unknown.join('\n')}`);
   return result;
 }
 

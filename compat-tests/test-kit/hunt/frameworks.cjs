@@ -1,4 +1,4 @@
-/** Services of NestJS and @platformatic/kafka that write to PostgreSQL. The first argument selects one, and the second is `bug` or `twin`. */
+/** Services of NestJS, kafkajs and @platformatic/kafka that write to PostgreSQL. The first argument selects one, and the second is `bug` or `twin`. */
 const { appendFileSync } = require('node:fs');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { Pool } = require('pg');
@@ -89,4 +89,29 @@ async function resuming() {
   }
 }
 
-void { catching, resuming }[service]();
+/** Stores the records of a batch side by side, and resolves each offset when its write has ended. */
+async function resolving() {
+  const { Kafka } = require('kafkajs');
+  const consumer = new Kafka({ brokers, logLevel: 0, connectionTimeout: 30_000 }).consumer({
+    groupId: 'rows',
+    heartbeatInterval: 500,
+  });
+  consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || process.exit(1));
+  await consumer.subscribe({ topic: 'orders', fromBeginning: true });
+  await consumer.run({
+    eachBatchAutoResolve: false,
+    eachBatch: async ({ batch, resolveOffset }) => {
+      const writes = batch.messages.map(async ({ offset, value }) => {
+        noteDelivery(offset);
+        const order = await Promise.try(JSON.parse, value ?? '').catch(log);
+        if (order)
+          await pool.query('insert into results values ($1, $2) on conflict do nothing', [order.id, order.amount]);
+        if (hasBug) resolveOffset(offset);
+      });
+      for (const { reason } of await Promise.allSettled(writes)) if (reason) throw reason;
+      resolveOffset(batch.lastOffset());
+    },
+  });
+}
+
+void { catching, resuming, resolving }[service]();

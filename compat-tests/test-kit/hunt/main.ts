@@ -1,30 +1,39 @@
 /**
- * Runs `ottla hunt` on the programs of subjects.ts and services.ts. A bug must be found and explained within the default five minutes, and a
+ * Runs `ottla hunt` on the programs of subjects.ts and services.ts. A bug must be found within the default five minutes, and a
  * correct program must stay clean. By default, only the hunts of `SHORT` run. `--all` runs a whole search on every program, with one round
  * of runs for correct ones, and `--long` gives those 100 runs. An argument selects the programs whose name matches it. Each report is checked against the logs.
+ * `--times` hunts each bug up to its first finding, and prints the times. `--only` chooses kinds of fault, and `--at-once` the number of hunts.
  */
 import { deepStrictEqual, match, ok } from 'node:assert';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { shellWord, Slots } from '../../../src/base/index.ts';
 import { repository } from '../../support/brokers.ts';
 import { Program } from '../../support/program.ts';
 import { Tally } from '../../support/tally.ts';
+import { logRequestsTo } from './dependency-log.ts';
 import { falseLinesOf } from './report-checker.ts';
 import { SERVICE_SUBJECTS, stopDatabase } from './services.ts';
 import { file, SUBJECTS, type Subject } from './subjects.ts';
+import { readRuns } from './witnessed-run.ts';
 
 const { values: options, positionals } = parseArgs({
-  options: { all: { type: 'boolean', default: false }, long: { type: 'boolean', default: false } },
+  options: {
+    all: { type: 'boolean', default: false },
+    long: { type: 'boolean', default: false },
+    times: { type: 'boolean', default: false },
+    only: { type: 'string', multiple: true },
+    'at-once': { type: 'string' },
+  },
   allowPositionals: true,
 });
 
 /** A hunt mostly waits. */
-const HUNTS_AT_ONCE = options.long ? 9 : 4;
+const HUNTS_AT_ONCE = Number(options['at-once'] ?? (options.long ? 9 : 4));
 /** Up to the long outage. The second round ends with an outage of minutes. */
-const RUNS_OF_ROUND = { dependency: 16, service: 16, command: 6 };
+const RUNS_OF_ROUND = { dependency: 17, service: 16, command: 6 };
 const LIMIT_MS = 2 * 3_600_000;
 
 /**
@@ -37,9 +46,11 @@ const SHORT: Readonly<Record<string, readonly string[]>> = {
   'accounts.py, logging': ['dependency-outage'],
   'bills.py, skipping': ['registry'],
 };
-const isShort = !options.all && !options.long && positionals.length === 0;
+/** The results of these programs are never late. */
+const SHORT_WAIT = ['--wait', '5s'];
+const isShort = !options.all && !options.long && !options.times && !options.only && positionals.length === 0;
 const kindsOf = (name: string): readonly string[] | undefined =>
-  isShort ? Object.entries(SHORT).find(([start]) => name.startsWith(start))?.[1] : [];
+  isShort ? Object.entries(SHORT).find(([start]) => name.startsWith(start))?.[1] : (options.only ?? []);
 
 /** Puts the witness in front of the service, or of the command if there is none. */
 function witnessed(words: readonly string[]): string[] {
@@ -50,41 +61,67 @@ function witnessed(words: readonly string[]): string[] {
     : words.toSpliced(words.indexOf('--') + 1, 0, ...witness);
 }
 
+/** Each changes a report so that the checker must refuse it. */
+const FORGERIES: readonly (readonly [RegExp, string])[] = [
+  [/(?<=offsets? )\d+/g, '999'],
+  [/(?<=the application sends ")(?=.*gets a response)/g, 'forged '],
+  [/(?<=refuses (?:new ones|connections) for )(?=[^]*works again)/g, '9'],
+  [/(?<=^With them, )\d+/gm, '9'],
+  [/^Timeline/gm, 'Cause: unknown\n$&'],
+];
+
+/** The time until the report of each bug, and the load average of the minute before it. */
+const times: { readonly name: string; readonly seconds: number; readonly load: number }[] = [];
+
 async function check({ name, explanation, words, variables }: Subject): Promise<void> {
+  const own = mkdtempSync(join(folder, 'hunt-'));
+  const log = join(own, 'service.jsonl');
+  const progressFile = join(own, 'progress.txt');
+  const savedFile = join(own, 'faults.json');
   const given = [...(kindsOf(name) ?? []).map((kind) => `--only=${kind}`), ...witnessed(await words())];
-  const log = join(mkdtempSync(join(folder, 'log-')), 'service.jsonl');
-  const own = await variables?.();
-  const results = given.includes('--results') ? given[given.indexOf('--results') + 1] : undefined;
-  // The witness has the variables of the service, which lead to the relay.
-  const RESULTS_COMMAND = results && `DATABASE_URL=${shellWord(own?.['DATABASE_URL'] ?? '')}; ${results}`;
-  const env = { ...own, SERVICE_LOG: log, ...(RESULTS_COMMAND && { RESULTS_COMMAND }) };
+  const env: Record<string, string> = { ...(await variables?.()), SERVICE_LOG: log };
+  if (given.includes('--results')) env['RESULTS_COMMAND'] = given[given.indexOf('--results') + 1] as string;
+  if (env['RESULTS_URL']) env['DATABASE_URL'] = await logRequestsTo(env['RESULTS_URL'], log);
   const kind = given.includes('--dependency') ? 'dependency' : given.includes('--app') ? 'service' : 'command';
   const runs = options.long ? 100 : RUNS_OF_ROUND[kind];
   const limits =
     explanation === undefined && !given.some((word) => word.startsWith('--only'))
       ? ['--runs', String(runs), '--time', '2h']
       : [];
-  const args = [join(repository, 'dist/cli/main.js'), 'hunt', '--contents', file('topics.json'), ...limits, ...given];
-  const report: string[] = [];
-  let reportMs: number | undefined;
-  const hunt = new Program(name, { command: process.execPath, args, env }, (line) => {
-    reportMs ??= Date.now();
-    report.push(line);
+  const flags = ['--contents', file('topics.json'), '--save', savedFile, ...limits, ...(isShort ? SHORT_WAIT : [])];
+  const command = [process.execPath, join(repository, 'dist/cli/main.js'), 'hunt', ...flags, ...given];
+  const lines: string[] = [];
+  const args = ['-c', 'exec "$@" 2> "$0"', progressFile, ...command];
+  const hunt = new Program(name, { command: 'sh', args, env }, (line) => {
+    if (line.startsWith('FOUND'))
+      times.push({ name, seconds: Math.round((Date.now() - startMs) / 1_000), load: loadavg()[0] as number });
+    if (options.times && line.startsWith('  ottla hunt')) void hunt.stop();
+    lines.push(line);
   });
   const startMs = Date.now();
   hunt.start();
   const code = await hunt.ended(LIMIT_MS);
-  console.log(`${name}, after ${Math.round(((reportMs ?? Date.now()) - startMs) / 1_000)} s:${report.join('\n    ')}`);
-  deepStrictEqual(code, explanation === undefined ? 0 : 3);
-  if (explanation === undefined) return;
-  match(report.join('\n'), explanation);
-  deepStrictEqual(falseLinesOf(report.join('\n'), log), []);
-  // The checker must notice other offsets.
-  const forged = report.join('\n').replace(/(?<=offsets? )\d+/g, '999');
-  ok(forged === report.join('\n') || falseLinesOf(forged, log).length > 0, 'the checker accepts a forged report');
+  const report = lines.join('\n');
+  const progress = readFileSync(progressFile, 'utf8');
+  console.log(`${name}:\n${progress}${report}`.replaceAll('\n', '\n    '));
+  if (!options.times) deepStrictEqual(code, explanation === undefined ? 0 : 3);
+  if (explanation !== undefined) match(report, explanation);
+  const saved = existsSync(savedFile) ? readFileSync(savedFile, 'utf8') : '';
+  const evidence = { runs: readRuns(log), progress, saved };
+  deepStrictEqual(falseLinesOf({ ...evidence, report }), []);
+  for (const [pattern, replacement] of explanation === undefined ? [] : FORGERIES) {
+    const forged = report.replace(pattern, replacement);
+    ok(forged === report || falseLinesOf({ ...evidence, report: forged }).length > 0, `the checker accepts ${pattern}`);
+  }
 }
 
-// The hunts save their faults, and Kafka Streams its state, in the current folder.
+function printTimes(): void {
+  const sorted = times.toSorted((one, other) => one.seconds - other.seconds);
+  for (const { name, seconds, load } of sorted) console.log(`${seconds} s at load ${load.toFixed(1)}: ${name}`);
+  console.log(`The median time to the first finding is ${sorted[sorted.length >> 1]?.seconds} s.`);
+}
+
+// The services keep their state in the current folder.
 const folder = mkdtempSync(join(tmpdir(), 'ottla-hunt-'));
 process.chdir(folder);
 const tally = new Tally('hunt');
@@ -92,11 +129,14 @@ const slots = new Slots(HUNTS_AT_ONCE);
 await Promise.all(
   [...SUBJECTS, ...SERVICE_SUBJECTS]
     .filter(({ name }) => new RegExp(positionals[0] ?? '').test(name) && kindsOf(name) !== undefined)
+    // The formats repeat bugs, with a chosen kind of fault.
+    .filter(({ name, explanation }) => !options.times || (explanation !== undefined && !name.startsWith('format')))
     .map((subject) => {
-      const what = `${subject.name} ${subject.explanation === undefined ? 'stays clean' : 'is exposed and explained'}`;
+      const what = `${subject.name} ${subject.explanation === undefined ? 'stays clean' : 'is found, and its report is true'}`;
       return slots.run(() => tally.check(what, () => check(subject), LIMIT_MS));
     }),
 );
+if (options.times) printTimes();
 await stopDatabase();
 rmSync(folder, { recursive: true });
 tally.close();

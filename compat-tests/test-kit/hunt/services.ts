@@ -16,57 +16,51 @@ import { file, pythonOf, type Subject } from './subjects.ts';
 /** The file, the service in it, the report on GitHub that it follows, and what the hunt must say. */
 type Bug = readonly [program: string, service: string, report: string, explanation: RegExp, format?: Format];
 
-const EARLY_COMMIT = /lost[^]*(committed before its result was stored|only in memory)/;
+/** The record was committed, although a fault of the database kept its row from being written. */
+const DROPPED_WRITE = /lost[^]*FAULT: .*DATABASE_URL[^]*delivered once, and committed/;
+const EARLY_COMMIT = /lost[^]* commits [^]*instance 1 (ends|exits)[^]*delivered once, and committed/;
+const TOO_HIGH = /wrong[^]*FAULT: [^]*The actual \d+ is \d+ higher/;
+const DROPPED_BATCH = /lost[^]*Batch: .*(unparsable|no value)[^]*delivered once, and committed/;
 
 const BUGS: readonly Bug[] = [
-  ['accounts.py', 'logging', 'getlago/lago/pull/499', /lost[^]*A failed write is logged/],
-  ['accounts.py', 'retrying', 'JasperFx/wolverine/issues/1708', /lost[^]*given up after some retries/],
-  ['accounts.py', 'queueing', 'open-telemetry/opentelemetry-collector-contrib/issues/37136', /lost[^]*only in memory/],
+  ['accounts.py', 'logging', 'getlago/lago/pull/499', DROPPED_WRITE],
+  ['accounts.py', 'retrying', 'JasperFx/wolverine/issues/1708', DROPPED_WRITE],
+  ['accounts.py', 'queueing', 'open-telemetry/opentelemetry-collector-contrib/issues/37136', EARLY_COMMIT],
+  ['accounts.py', 'summing', 'JiRaska/open-bank-oss/issues/5716', TOO_HIGH],
+  ['accounts.py', 'buffering', 'ClickHouse/clickhouse-kafka-connect/issues/801', TOO_HIGH],
+  ['accounts.py', 'replacing', 'apache/kafka/pull/13667', /wrong[^]*expected line before the frozen instance woke up/],
+  ['accounts.py', 'looping', 'odpi/egeria-connector-ibm-information-server/issues/324', DROPPED_BATCH],
   [
     'accounts.py',
-    'summing',
-    'JiRaska/open-bank-oss/issues/5716',
-    /wrong[^]*higher[^]*(is applied again|repeats a write)/,
+    'dying',
+    'confluentinc/kafka-connect-jdbc/issues/515',
+    /did not finish[^]*works again[^]*not committed/,
   ],
-  ['accounts.py', 'buffering', 'ClickHouse/clickhouse-kafka-connect/issues/801', /wrong[^]*applies a record again/],
-  ['accounts.py', 'replacing', 'apache/kafka/pull/13667', /wrong[^]*still writes what it holds/],
-  [
-    'accounts.py',
-    'looping',
-    'odpi/egeria-connector-ibm-information-server/issues/324',
-    /lost[^]*other records of its batch/,
-  ],
-  ['accounts.py', 'dying', 'confluentinc/kafka-connect-jdbc/issues/515', /did not finish[^]*ends the consumer/],
   [
     'bills.py',
     'skipping',
     'platformatic/kafka/issues/344',
-    /lost[^]*request to the registry is handled like/,
+    /lost[^]*FAULT: the schema registry[^]*prints: skipping/,
     'JSON_SCHEMA',
   ],
-  [
-    'bills.py',
-    'batching',
-    'spring-cloud/spring-cloud-stream/issues/2355',
-    /lost[^]*a tombstone[^]*other records of its batch/,
-    'PROTOBUF',
-  ],
-  ['bills.py', 'lingering', 'faust-streaming/faust/pull/273', /lost[^]*committed before its result was stored/, 'AVRO'],
-  ['invoices.cjs', 'caching', 'heetch/avro/pull/143', /did not finish[^]*a cached error/, 'AVRO'],
-  ['invoices.cjs', 'remembering', 'cerner/common-kafka/pull/45', /wrong[^]*loads its state at its start/],
+  ['bills.py', 'batching', 'spring-cloud/spring-cloud-stream/issues/2355', DROPPED_BATCH, 'PROTOBUF'],
+  ['bills.py', 'lingering', 'faust-streaming/faust/pull/273', EARLY_COMMIT, 'AVRO'],
+  ['invoices.cjs', 'caching', 'heetch/avro/pull/143', /did not finish[^]*works again\n.*prints: retrying/, 'AVRO'],
+  ['invoices.cjs', 'remembering', 'cerner/common-kafka/pull/45', /wrong[^]*the new instance has joined[^]*lower/],
   [
     'invoices.cjs',
     'closing',
     'smallrye/smallrye-reactive-messaging/pull/1054',
-    /lost[^]*SIGTERM[^]*committed before its result was stored/,
+    /lost[^]*SIGTERM[^]* commits [^]*instance 1 exits/,
   ],
-  ['rows.py', 'marking', 'fyndiq/confluent_kafka_helpers/pull/94', /lost[^]*marked as seen/],
-  ['rows.py', 'clearing', 'mre/kafka-influxdb/issues/57', /lost[^]*A failed write is logged/],
-  ['frameworks.py', 'raising', 'ag2ai/faststream/issues/1980', /lost[^]*A failed write is logged/],
+  ['rows.py', 'marking', 'fyndiq/confluent_kafka_helpers/pull/94', /lost[^]*"insert into seen[^]*and committed/],
+  ['rows.py', 'clearing', 'mre/kafka-influxdb/issues/57', DROPPED_WRITE],
+  ['frameworks.py', 'raising', 'ag2ai/faststream/issues/1980', DROPPED_WRITE],
   ['frameworks.py', 'automatic', 'ag2ai/faststream/issues/467', EARLY_COMMIT],
-  ['frameworks.py', 'sinking', 'deltastreaminc/flink-connector-snowflake/pull/25', /lost[^]*A failed write is logged/],
-  ['frameworks.cjs', 'catching', 'rob3000/nestjs-kafka/issues/8', /lost[^]*A failed write is logged/],
-  ['frameworks.cjs', 'resuming', 'confluentinc/kafka-connect-jdbc/issues/1009', /higher[^]*repeat records that it has/],
+  ['frameworks.py', 'sinking', 'deltastreaminc/flink-connector-snowflake/pull/25', DROPPED_WRITE],
+  ['frameworks.cjs', 'catching', 'rob3000/nestjs-kafka/issues/8', DROPPED_WRITE],
+  ['frameworks.cjs', 'resuming', 'confluentinc/kafka-connect-jdbc/issues/1009', TOO_HIGH],
+  ['frameworks.cjs', 'resolving', 'tulios/kafkajs/issues/320', DROPPED_WRITE],
   ['frameworks.go', 'greedy', 'twmb/franz-go/issues/57', EARLY_COMMIT],
   ['frameworks.go', 'concurrent', 'twmb/franz-go/issues/128', EARLY_COMMIT],
   ['frameworks.go', 'handing', 'ConduitIO/conduit-connector-kafka/issues/23', EARLY_COMMIT],
@@ -74,9 +68,9 @@ const BUGS: readonly Bug[] = [
 
 /** These run in each format, with the kinds of fault that show their bugs, and must get the same verdicts. */
 const IN_EACH_FORMAT: readonly (readonly [program: string, service: string, kind: string, explanation: RegExp])[] = [
-  ['accounts.py', 'summing', 'kill-before-commit', /wrong[^]*"amount":\d+[^]*higher[^]*is applied again/],
-  ['accounts.py', 'looping', 'bad-record', /lost[^]*"id":"order-\d+"[^]*other records of its batch/],
-  ['bills.py', 'adding', 'kill-before-commit', /Actual: .*"amount": ?\d+[^]*is applied again/],
+  ['accounts.py', 'summing', 'kill-before-commit', /wrong[^]*"amount":\d+.* delivered twice[^]*higher/],
+  ['accounts.py', 'looping', 'bad-record', /lost[^]*"id":"order-\d+".*\nBatch: .*unparsable/],
+  ['bills.py', 'adding', 'kill-before-commit', /Actual: .*"amount": ?\d+[^]*delivered twice/],
 ];
 
 const TABLES = `create table results (name text primary key, amount int, position int);
@@ -126,7 +120,7 @@ function subjectOf(
     await postgres.sql('postgres', `create database ${id}`);
     await postgres.sql(id, TABLES);
     const psql = shellWord(join(await postgresPrograms(), 'psql'));
-    const sql = (text: string): string => `${psql} "$DATABASE_URL" -XAtc ${shellWord(text)}`;
+    const sql = (text: string): string => `${psql} "$RESULTS_URL" -XAtc ${shellWord(text)}`;
     return [
       '--dependency',
       'DATABASE_URL',
@@ -139,13 +133,14 @@ function subjectOf(
   return {
     async words() {
       const app = [...(await commandOf(program, service)), service, variant].map(shellWord).join(' ');
-      return ['--app', app, ...inputIn(format, id), ...(await resultFlags()), '--save', `${id}.json`, ...flags];
+      return ['--app', app, ...inputIn(format, id), ...(await resultFlags()), ...flags];
     },
     async variables() {
       const variables = { FORMAT: format, STATE: state, PYTHONDONTWRITEBYTECODE: '1' };
       if (!hasDatabase) return variables;
       const { port } = await (database ??= Postgres.start());
-      const withDatabase = { ...variables, DATABASE_URL: `postgres://ottla@127.0.0.1:${port}/${id}` };
+      // The service gets another address of it in DATABASE_URL.
+      const withDatabase = { ...variables, RESULTS_URL: `postgres://ottla@127.0.0.1:${port}/${id}` };
       if (program.endsWith('.cjs'))
         return { ...withDatabase, NODE_PATH: join((await nodeFrameworks()).folder, 'node_modules') };
       if (service === 'sinking') return withDatabase;

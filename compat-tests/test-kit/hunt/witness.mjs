@@ -1,16 +1,19 @@
 /**
- * Runs one instance of a service, and keeps what a report can be checked against in the file SERVICE_LOG: its start, its output and its own
- * exit code, and what the control API says of the brokers' requests and topics. It shares no code with the hunt.
+ * Runs one instance of a service, and keeps what a report can be checked against in the file SERVICE_LOG: its start, output, signals, pauses and
+ * exit code, the outages of the registry, and what the control API says of the brokers' requests and topics. It shares no code with the hunt.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { appendFileSync } from 'node:fs';
+import { connect } from 'node:net';
 import { constants } from 'node:os';
 import { createInterface } from 'node:readline';
 
 /** The brokers keep only their last 1,000 requests. */
 const SAVE_MS = 2_000;
+/** How often it checks that it runs, and that the registry can be reached. */
+const PROBE_MS = 250;
 
-const { SERVICE_LOG, OTTLA_CONTROL_URL: cluster, RESULTS_COMMAND } = process.env;
+const { SERVICE_LOG, OTTLA_CONTROL_URL: cluster, RESULTS_COMMAND, FORMAT = 'JSON', SCHEMA_REGISTRY_URL } = process.env;
 const note = (entry) => appendFileSync(SERVICE_LOG, `${JSON.stringify({ atMs: Date.now(), ...entry })}\n`);
 const ask = (operation, body) =>
   fetch(`${cluster}/${operation}`, {
@@ -50,6 +53,17 @@ for (const input of [child.stdout, child.stderr])
     console.log(printed);
   });
 setInterval(() => saveRequests().catch(() => {}), SAVE_MS);
+let probedMs = Date.now();
+setInterval(() => {
+  if (Date.now() - probedMs > 2 * PROBE_MS) note({ ...instance, pausedMs: probedMs });
+  probedMs = Date.now();
+  // A connection would make the hunt think that a service without schemas uses the registry.
+  if (FORMAT === 'JSON') return;
+  const { hostname, port } = new URL(SCHEMA_REGISTRY_URL);
+  const socket = connect(Number(port), hostname, () => socket.destroy());
+  socket.on('error', () => note({ cluster, isRegistryAway: true }));
+}, PROBE_MS);
+process.on('SIGTERM', () => note({ ...instance, hasSigterm: true }));
 // The service gets the signal too, and may outlast the time that it has to stop. The pause keeps the brokers free for its last requests.
 process.on('SIGTERM', () => setTimeout(() => saveAll().catch(() => {}), SAVE_MS));
 child.on('close', (code, signal) => {

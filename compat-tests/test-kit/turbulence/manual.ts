@@ -24,7 +24,7 @@ export async function followManual(): Promise<void> {
   try {
     writeFileSync(script, block('js'));
     const output = await hunt(3, '--save', faults);
-    for (const line of block('console').match(/^(Cause|Fix): .*/gm) ?? ['a cause on the page'])
+    for (const line of block('console').match(/^(Actual|The usual mistakes).*/gm) ?? ['a report on the page'])
       ok(output.includes(line), `${line} is not in ${output}`);
     writeFileSync(
       script,

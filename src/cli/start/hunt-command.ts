@@ -91,17 +91,20 @@ export function huntCommand(): Command {
     const named = parsed('dependency', (text) => dependencyOf(text, process.env));
     const dependencies = [...new Map(named.map((each) => [each.name, each])).values()];
     const chosen = flags.only && { scenarioIds: parsed('only', (text) => text.split(',').flatMap(idsNamed)).flat() };
-    const replay = ['ottla', 'hunt', ...replayFlags(flags), ...(words.length > 0 ? ['--', ...words] : [])]
-      .map(shellWord)
-      .join(' ');
+    const commandLine = (faultsFile?: string): string =>
+      ['ottla', 'hunt', ...replayFlags(flags, faultsFile), ...(words.length > 0 ? ['--', ...words] : [])]
+        .map(shellWord)
+        .join(' ');
     const projectPath = flags.projectFile === false ? undefined : projectFileOf('.');
     const contents = [projectPath ?? [], flags.contents ?? []].flat();
-    process.exit(await holdProcess(hunt({ ...flags, ...chosen, projectPath, contents, words, dependencies, replay })));
+    process.exit(
+      await holdProcess(hunt({ ...flags, ...chosen, projectPath, contents, words, dependencies, commandLine })),
+    );
   });
 }
 
-function replayFlags(flags: HuntFlags): string[] {
-  const { input, port, save, faults, failOnDuplicates, allowReordering, contents, config } = flags;
+function replayFlags(flags: HuntFlags, faultsFile: string | undefined): string[] {
+  const { input, port, failOnDuplicates, allowReordering, contents, config } = flags;
   const { dependency, schemaRegistryPort, wait, failOnStop } = flags;
   return [
     ...SHELL_FLAGS.flatMap((name) => (flags[name] === undefined ? [] : [`--${name}`, flags[name]])),
@@ -116,7 +119,7 @@ function replayFlags(flags: HuntFlags): string[] {
     ...(flags.projectFile === false ? ['--no-project-file'] : []),
     ...(contents === undefined ? [] : ['--contents', ...contents]),
     ...[...(config ?? [])].flatMap((pair) => ['--config', pair.join('=')]),
-    ...['--faults', faults ?? save],
+    ...(faultsFile === undefined ? [] : ['--faults', faultsFile]),
   ];
 }
 

@@ -3,12 +3,14 @@ import { systemClock } from '../../base/index.ts';
 import type { FaultDecision, FaultRequest, FaultRule } from '../../test-kit/index.ts';
 import type { Event, OpenHistory } from '../history/history.ts';
 import type { Feed, Outgoing } from '../service/input.ts';
+import type { RelayedRequest } from '../service/relay.ts';
 import type { Effect, Stage } from './fault.ts';
 import type { Fault } from './kinds.ts';
 import { describeEffect, requestFault } from './request-fault.ts';
 
 export interface FaultEvent extends Event {
   readonly fault: Fault;
+  readonly request?: RelayedRequest | undefined;
 }
 
 export class ActiveFaults {
@@ -79,9 +81,9 @@ export class ActiveFaults {
     this.#tell(fault, describeEffect(rule, request));
   };
 
-  #tell(fault: Fault, text: string, atMs = systemClock.elapsed()): void {
-    this.events.push({ atMs, fault, text });
+  #tell(fault: Fault, text: string, details: Parameters<Stage['tell']>[1] = {}): void {
+    this.events.push({ atMs: systemClock.elapsed(), fault, text, ...details });
     this.#begun.add(fault);
-    if (!fault.isHarmless) this.#history.unrestMs = systemClock.elapsed();
+    if (!fault.isHarmless) this.#history.busyMs = systemClock.elapsed();
   }
 }

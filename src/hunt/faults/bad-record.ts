@@ -61,7 +61,7 @@ const badRecord = (rule: Rule): BadRecord => ({
           ? [{ ...next, value: Buffer.from(BAD_VALUE) }, `a record with the value ${BAD_VALUE}`]
           : [tombstoneBefore(next, topic, stage), 'a tombstone, a record without a value,'];
       return Promise.resolve([
-        { record, onWritten: (place, atMs) => stage.tell(`${name} is written to ${place}`, atMs) },
+        { record, onWritten: (place, atMs) => stage.tell(`${name} is written to ${place}`, { atMs }) },
         ...planned,
       ]);
     },

@@ -1,7 +1,7 @@
 /** The connection to a `--dependency` breaks before or after one of the requests that a record causes. */
 import { systemClock } from '../../base/index.ts';
 import { check, closedObject, text, whole } from '../../input/index.ts';
-import { stepsOf } from '../service/input.ts';
+import { stepsOf, type Outgoing } from '../service/input.ts';
 import { QUIET } from '../service/pauses.ts';
 import type { RelayedRequest } from '../service/relay.ts';
 import { earlyCalls, readInput, type Aim, type Observed } from './aim.ts';
@@ -21,28 +21,45 @@ interface Rule {
 
 export type BrokenConnection = FaultOf<'broken connection', Rule>;
 
+function describeBreak({ dependency, position, break: when }: Rule, record: string): string {
+  const request = `request ${position} of those that followed ${record}`;
+  return when === 'before'
+    ? `the request is lost: the connection to ${dependency} breaks before it gets ${request}`
+    : `the response is lost: the connection to ${dependency} breaks after it has handled ${request}`;
+}
+
 function arm(rule: Rule, { history, relays, isOver, tell }: Stage): Effect {
   const relay = relays.get(rule.dependency);
   /** The number of requests before the current record. Undefined if it may begin with the requests of a new connection. */
   let earlier: number | undefined;
   let brokenMs: number | undefined;
-  const onBreak = (): void => {
-    brokenMs = systemClock.elapsed();
-    const when = rule.break === 'before' ? 'before it gets' : 'after it has handled';
-    tell(`the connection to ${rule.dependency} breaks ${when} request ${rule.position} since the last input record`);
-  };
-  relay?.intercept((number) => {
+  /** The offset and the partition of the current record. The service can get it before the hunt knows them. */
+  let place = Promise.withResolvers<string>();
+  relay?.intercept((number, request) => {
     if (isOver() || brokenMs !== undefined || earlier === undefined || number !== earlier + rule.position)
       return undefined;
     // A retry has moved the positions of this record.
     if (relay.requests.slice(earlier).some(({ isCut }) => isCut)) return undefined;
+    const { promise } = place;
+    const onBreak = (): void => {
+      const atMs = (brokenMs = systemClock.elapsed());
+      void promise.then((record) => tell(describeBreak(rule, record), { atMs, request }));
+    };
     return rule.break === 'before' ? { onDrop: onBreak } : { onCut: onBreak };
   });
   return {
     outgoing: (_topic, _number, planned) => {
       const last = relay?.requests.at(-1);
       earlier = last === undefined || last.isCut ? undefined : relay?.requests.length;
-      return Promise.resolve(planned);
+      const { resolve } = (place = Promise.withResolvers());
+      const announcing = (each: Outgoing): Outgoing => ({
+        ...each,
+        onWritten: (record, atMs) => {
+          each.onWritten?.(record, atMs);
+          resolve(record);
+        },
+      });
+      return Promise.resolve(planned.map(announcing));
     },
     holdsInput: () => {
       const [nowMs, lastMs] = [systemClock.elapsed(), relay?.requests.at(-1)?.atMs ?? 0];
@@ -96,9 +113,11 @@ export function positionsTried(rules: readonly Rule[], dependency: string, calm:
   );
   const sides = Object.entries(before.join() === after.join() ? { 'before and after': before } : { before, after });
   const tried = sides.flatMap(([when, positions]) => (positions.length > 0 ? `${when} ${spansOf(positions)}` : []));
-  const lines = [`Broken: the connection to ${dependency}, ${tried.join(', and ')} of a record.`];
+  const lines = [`The connection to ${dependency} broke ${tried.join(', and ')} of those that follow a record.`];
   if (before.length < usual || after.length < answered)
-    lines.push(`Not tried: the rest of the ${usual} in a calm run. A longer --input has more room.`);
+    lines.push(
+      `Not tried: the others of the ${usual} requests that a record causes. Each break needs a record, so send more with --input.`,
+    );
   else if (after.length < usual) lines.push('A request without a response has no break after it.');
   return lines.join(' ');
 }

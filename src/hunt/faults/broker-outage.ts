@@ -101,11 +101,11 @@ export const BROKER_OUTAGE: FaultKind<BrokerOutage> = {
     return outage(rule);
   },
   scenarios: [
-    { id: 'broker-outage', name: 'a short outage', needs: NEEDS.client, place: [9, 0], plan: short },
-    { id: 'broker-long-outage', name: 'a long outage', needs: NEEDS.client, place: [12, 0], plan: long },
+    { id: 'broker-outage', name: 'a short outage of the brokers', needs: NEEDS.client, place: [9, 0], plan: short },
+    { id: 'broker-long-outage', name: 'a long outage of the brokers', needs: NEEDS.client, place: [12, 0], plan: long },
     {
       id: 'broker-longest-outage',
-      name: 'an outage beyond the delivery timeout',
+      name: 'an outage of the brokers that outlasts the delivery timeout',
       needs: NEEDS.producer,
       place: [13, 0],
       turbulence: 'never',

@@ -1,7 +1,7 @@
-/** A `--dependency` refuses connections, stalls, or loses a response. */
+/** A `--dependency` refuses connections, stalls, or loses a request or a response. */
 import { milliseconds, sleep, systemClock } from '../../base/index.ts';
 import { text } from '../../input/index.ts';
-import { earlyCalls } from './aim.ts';
+import { earlyCalls, type Aim } from './aim.ts';
 import {
   checkChoice,
   checkedCall,
@@ -39,17 +39,25 @@ function arm(rule: Rule, ms: number, { app, history, relays, isOver, tell }: Sta
     if (restart === 'SIGKILL') app?.kill();
     else app?.deploy('restart');
   };
-  relay?.intercept((number) => {
+  relay?.intercept((number, request) => {
     if (number !== call) return undefined;
-    if (fail === 'cut') return { onCut: () => tell(`${subject} handles request ${call}, but its response is lost`) };
+    if (fail === 'cut')
+      return {
+        onCut: () =>
+          tell(`the response is lost: the connection to ${rule.dependency} breaks after it has handled the request`, {
+            request,
+          }),
+      };
     if (restart !== undefined) systemClock.after(Math.min(RESTART_MS, 0.75 * ms), restartNow);
     if (fail === 'hang') {
       hangEndMs = systemClock.elapsed() + ms;
-      tell(`request ${call} does not reach ${subject}, and its connection hangs for ${rule.for}`);
+      tell(`the request is lost: its connection to ${rule.dependency} hangs for ${rule.for}, and then breaks`, {
+        request,
+      });
       return { holdUntil: sleep(systemClock, ms), onDrop: () => {} };
     }
     const effect = fail === 'stall' ? 'stalls' : 'closes its connections and refuses new ones';
-    tell(`${subject} ${effect} for ${rule.for}, from request ${call} on`);
+    tell(`${subject} ${effect} for ${rule.for}`, { request });
     void relay
       .fail(fail, ms)
       .then(() => history.events.push({ atMs: systemClock.elapsed(), text: `${subject} works again` }));
@@ -85,6 +93,22 @@ const scenario = (
   plan: (aim) => earlyCalls(aim).map((request) => failure({ ...request, ...effectIn(aim.round) })),
 });
 
+/**
+ * The first request after a delivery of several records fails late, so that those of the later records have succeeded by then. The
+ * numbers of requests vary between runs, so two more fail at other distances.
+ */
+function failedRequests(aim: Aim): DependencyFailure[] {
+  const { history, dependencies } = aim.second;
+  const requests = dependencies[aim.dependency]?.requests ?? [];
+  const firstCalls = history.deliveries
+    .filter(({ from, to }) => to - from > 1)
+    .map((delivery) => requests.findIndex(({ atMs }) => atMs >= delivery.atMs) + 1);
+  return earlyCalls(aim).flatMap(({ dependency, call }) => {
+    const first = firstCalls.findLast((each) => each > 0 && each <= call) ?? call;
+    return [0, 5, 11].map((more) => failure({ dependency, call: first + more, fail: 'hang', for: '1 s' }));
+  });
+}
+
 export const DEPENDENCY_FAILURE: FaultKind<DependencyFailure> = {
   read(saved) {
     if (!('dependency' in saved)) return undefined;
@@ -104,6 +128,14 @@ export const DEPENDENCY_FAILURE: FaultKind<DependencyFailure> = {
         ? { fail: 'refuse', for: '8 s', restart: 'SIGKILL' }
         : { fail: 'refuse', for: '18 s', restart: 'SIGTERM' },
     ),
+    {
+      id: 'dependency-failed-request',
+      name: 'a request to a dependency that fails while later ones succeed',
+      place: [1, 5],
+      needs: 'a --dependency',
+      isPerDependency: true,
+      plan: failedRequests,
+    },
     // Handlers that run side by side can commit past the record that waits.
     scenario('dependency-hang', 'a restart while one request to a dependency hangs', [2, 5], () => ({
       fail: 'hang',

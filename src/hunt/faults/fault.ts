@@ -1,11 +1,11 @@
-/** What each kind of fault in `kinds/` provides. */
+/** What each kind of fault provides. */
 import { check, closedObject, text, whole, type Properties } from '../../input/index.ts';
 import { apiCalled, fitsName, type FaultDecision, type FaultRequest, type Kit } from '../../test-kit/index.ts';
 import type { Input as Message } from '../../wire/index.ts';
 import type { Fetch } from '../../wire/messages/index.ts';
 import type { OpenHistory } from '../history/history.ts';
 import type { Input, Outgoing } from '../service/input.ts';
-import type { Relay } from '../service/relay.ts';
+import type { Relay, RelayedRequest } from '../service/relay.ts';
 import type { Supervisor } from '../service/supervisor.ts';
 import type { Aim } from './aim.ts';
 
@@ -40,8 +40,8 @@ export interface Stage {
   /** By the name of a dependency, or `REGISTRY`. */
   readonly relays: ReadonlyMap<string, Relay>;
   readonly isOver: () => boolean;
-  /** Tells the timeline what the fault does, by default now. */
-  readonly tell: (text: string, atMs?: number) => void;
+  /** Tells the timeline what the fault does, by default now. `request` is the request to a dependency at which it begins. */
+  readonly tell: (text: string, details?: { readonly atMs?: number; readonly request?: RelayedRequest }) => void;
 }
 
 export interface Effect {
@@ -113,9 +113,12 @@ export function checkChoice(name: string, value: unknown, choices: readonly unkn
   if (!choices.includes(value)) throw new Error(`${name} must be ${choices.join(' or ')}`);
 }
 
-/** Such as `OffsetCommit 2 of "billing"`. */
+const ordinal = (number: number): string =>
+  `${number}${(number % 100 < 11 || number % 100 > 13 ? ['th', 'st', 'nd', 'rd'][number % 10] : undefined) ?? 'th'}`;
+
+/** Such as `the 2nd OffsetCommit request of "billing"`. */
 export const requestName = ({ api, clientId }: FaultRequest, call: number | undefined): string =>
-  `${api}${call === undefined ? '' : ` ${call}`} of ${JSON.stringify(clientId ?? '')}`;
+  `${call === undefined ? 'one' : `the ${ordinal(call)}`} ${api} request of ${JSON.stringify(clientId ?? '')}`;
 
 /** Lets `act` decide about the one request that the rule selects. */
 export function atRequest(

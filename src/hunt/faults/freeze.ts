@@ -27,10 +27,10 @@ export type Freeze = FaultOf<'freeze', Rule>;
 /** The request arrives only when the instance has woken up. It begins new work, so that the instance holds no locks. */
 function atDependency({ dependency, call }: AtDependency, { app, relays, tell }: Stage): Effect {
   let isDone = false;
-  relays.get(dependency)?.intercept((number, isNewWork) => {
+  relays.get(dependency)?.intercept((number, request, isNewWork) => {
     if (isDone || !isNewWork || number < call || app === undefined) return undefined;
     isDone = true;
-    tell(`the application freezes, and its request to the dependency ${dependency} waits until it wakes up`);
+    tell(`the application freezes, and this request to ${dependency} waits until it wakes up`, { request });
     return { holdUntil: app.freeze() };
   });
   return {};

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { historyOf, runOf } from '../../../test/support/hunted-runs.ts';
+import { historyOf, requestOf, runOf } from '../../../test/support/hunted-runs.ts';
 import { fc } from '../../../test/support/fast-check.ts';
+import type { FetchedRange } from '../history/history.ts';
 import type { Relayed } from '../service/relay.ts';
 import { unusedKey } from './bad-record.ts';
 import { faultOf, idsNamed } from './kinds.ts';
@@ -8,7 +9,7 @@ import { kindsFor, plansFrom } from './plans.ts';
 
 const relayed = (name: string, texts: readonly string[]): Relayed => ({
   name,
-  requests: texts.map((text) => ({ atMs: -1, text, isAnswered: true })),
+  requests: texts.map((text) => requestOf(text)),
   isUsed: true,
   namesItself: false,
   failure: undefined,
@@ -69,6 +70,22 @@ test('a connection breaks before and after each request that two records cause',
   expect(rules).toEqual(
     [1, 2].flatMap((position) => ['before', 'after'].map((when) => ({ dependency: 'PRICES', position, break: when }))),
   );
+});
+
+test.each([1, 2, 3, 4, 5])('the request that fails alone is the first of a batch, in round %i', (round) => {
+  const deliveries = Array.from(
+    { length: 10 },
+    (_, at) => ({ atMs: 100 * at, from: 2 * at, to: 2 * at + 2 }) as FetchedRange,
+  );
+  const requests = deliveries.flatMap(({ atMs }) => [1, 2].map((ms) => requestOf('PUT', { atMs: atMs + ms })));
+  const run = runOf(
+    { ...historyOf(['a']), deliveries, workMs: 1_000 },
+    { dependencies: [{ ...relayed('DB', []), requests }] },
+  );
+  const calm = { first: run, second: run };
+  const [plan] = plansFrom(13 * round + 1, 1, kindsFor(calm, ['dependency-failed-request']), calm);
+  const firsts = [1, 3, 5, 7, 9].map((call) => ({ dependency: 'DB', call, fail: 'hang', for: '1 s' }));
+  expect(firsts).toContainEqual(plan?.faults[0]?.rule);
 });
 
 test.each([

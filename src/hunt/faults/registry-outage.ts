@@ -73,7 +73,7 @@ function arm(rule: Rule, ms: number, { nodes, history, relays, tell }: Stage): E
       const value = last?.record.value;
       if (topic !== rule.topic || number < (rule.newSchema ?? Infinity) || !value || !hasSchemaId(value))
         return planned;
-      return planned.with(-1, { record: { ...last.record, value: await withNewId(value) } });
+      return planned.with(-1, { ...last, record: { ...last.record, value: await withNewId(value) } });
     },
     outageEndMs: () => relay?.outageEndMs ?? -Infinity,
     missed: () => (state === 'begun' ? undefined : `${REGISTRY} did not get the request that its outage waited for`),

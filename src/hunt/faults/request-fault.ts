@@ -28,11 +28,11 @@ export function describeEffect(rule: FaultRule, changed: FaultRequest): string {
   if (rule.close === 'after') return `the response to ${request} is lost`;
   if (rule.close === 'before') return `the connection closes before ${request} is handled`;
   if (rule.maxBytes !== undefined) return `${request} gets only a part of the records`;
-  return rule.delay === undefined ? `a rule changes ${request}` : `${request} is delayed by ${rule.delay}`;
+  return rule.delay === undefined ? `the response to ${request} is changed` : `${request} is delayed by ${rule.delay}`;
 }
 
 /** A consumer returns to a group with offsets, and its coordinator answers slowly. */
-function slowReturn(aim: Aim): (Kill | RequestFault)[] {
+function rejoinWithSlowCoordinator(aim: Aim): (Kill | RequestFault)[] {
   const commits = aim.round % 2 === 0 ? earlyRequests(aim, ofApp(aim, 'OffsetCommit')) : [];
   const leave =
     commits.length > 0
@@ -66,8 +66,8 @@ const failingWrites = burstOf([
   { close: 'before' },
 ]);
 
-/** An idempotent producer must recover from a gap in one partition while it does not know the fate of a batch for another. */
-function refusalInDoubt(aim: Aim): RequestFault[] {
+/** An idempotent producer must recover from a gap in one partition while it does not know whether a batch for another was stored. */
+function errorThenLostResponse(aim: Aim): RequestFault[] {
   const target = producerOf(aim);
   if (target?.isAnswered !== true) return [];
   const call = early(aim, target);
@@ -87,26 +87,26 @@ export const REQUEST_FAULT: FaultKind<Kill | RequestFault> = {
   scenarios: [
     {
       id: 'slow-coordinator',
-      name: 'a slow coordinator',
+      name: 'a slow group coordinator',
       needs: 'a consumer that commits outside transactions before its work has ended',
       place: [6, 0],
-      plan: slowReturn,
+      plan: rejoinWithSlowCoordinator,
     },
     {
       id: 'moving-leaders',
-      name: 'moving leaders',
+      name: 'moving partition leaders',
       needs: producer,
       place: [7, 0],
       plan: burstOf([{ event: 'leaderMoves' }]),
     },
-    { id: 'failing-writes', name: 'failing writes', needs: producer, place: [8, 0], plan: failingWrites },
+    { id: 'failing-writes', name: 'failing Produce requests', needs: producer, place: [8, 0], plan: failingWrites },
     { id: 'turbulence', name: 'turbulence', needs: client, place: [10, 0], turbulence: 'always', plan: () => [] },
     {
       id: 'writes-in-doubt',
-      name: 'a refusal beside a lost response',
+      name: 'an error for one Produce request and a lost response to the next',
       needs: producer,
       place: [11, 0],
-      plan: refusalInDoubt,
+      plan: errorThenLostResponse,
     },
   ],
 };

@@ -1,4 +1,4 @@
-/** What one run has offered, stored, fetched and committed. Times are real time, `systemClock.elapsed`. */
+/** What one run has sent, stored, fetched and committed. Times are real time, `systemClock.elapsed`. */
 import { placeKey, type Commit, type Link, type Place, type SeenRequest } from '../../observing/index.ts';
 
 /** Stands for the topic of the lines of `--results`. No topic has a space in its name. */
@@ -29,7 +29,7 @@ export interface StoredRecord extends Written, Place {
 }
 
 /** A batch in a Produce request. */
-export interface Offer extends Place {
+export interface ProduceAttempt extends Place {
   readonly request: SeenRequest;
   readonly acks: number;
   /** Undefined without idempotence. */
@@ -39,12 +39,10 @@ export interface Offer extends Place {
   /** From the handler's response, which the client may not have got. */
   baseOffset?: number;
   isAcknowledged: boolean;
-  /** When the response was sent, or lost. */
-  endedMs?: number;
 }
 
-/** A movement of a consumer in a partition, from one offset up to another. */
-export interface Move extends Place {
+/** The offsets of a partition that a consumer has got or skipped, without `to`. */
+export interface FetchedRange extends Place {
   readonly request: SeenRequest;
   readonly atMs: number;
   readonly from: number;
@@ -81,8 +79,6 @@ export interface Application {
 
 export interface Event {
   readonly atMs: number;
-  /** For a request: when it has ended. */
-  readonly untilMs?: number | undefined;
   readonly text: string;
 }
 
@@ -105,10 +101,10 @@ export class OpenHistory {
   /** The steps of a deployment or a freeze, and the ends of outages. */
   readonly events: Event[] = [];
   /** By `idOf`, in the order of arrival. */
-  readonly offers = new Map<string, { readonly record: Written; readonly attempts: Offer[] }>();
-  readonly deliveries: Move[] = [];
+  readonly sends = new Map<string, { readonly record: Written; readonly attempts: ProduceAttempt[] }>();
+  readonly deliveries: FetchedRange[] = [];
   /** A consumer has begun at the end of a partition, behind the offset of its group or behind the first fetch of the run. */
-  readonly jumps: (Move & { readonly had: 'offset' | 'no offset' | 'no group' })[] = [];
+  readonly jumps: (FetchedRange & { readonly had: 'offset' | 'no offset' | 'no group' })[] = [];
   /** When an instance of the application got a signal, or was found to have exited. */
   readonly interruptions: { readonly how: 'kill' | 'deployment' | 'freeze' | 'exit'; readonly atMs: number }[] = [];
   readonly commits: Commit[] = [];
@@ -129,7 +125,7 @@ export class OpenHistory {
   /** The last new record, line or committed offset. */
   progressMs = -Infinity;
   /** The last sign that a client still has something to do, such as a refused batch or a rebalance. */
-  unrestMs = -Infinity;
+  busyMs = -Infinity;
 }
 
 type Unchangeable<T> = T extends (infer Item)[]

@@ -24,7 +24,7 @@ import { stableName } from '../../test-kit/index.ts';
 import { ErrorCode, errorName } from '../../wire/index.ts';
 import { apis, ListOffsets, Produce, type ProduceRequest } from '../../wire/messages/index.ts';
 import type { Decoder } from './decoder.ts';
-import { idOf, type OpenHistory, type Offer } from './history.ts';
+import { idOf, type OpenHistory, type ProduceAttempt } from './history.ts';
 import { noteResponse } from './responses.ts';
 
 const EARLIEST = -2;
@@ -73,7 +73,7 @@ export class Recorder implements Check {
   }
 
   delivered({ topic, partition, request, range: [from, to], fetchOffset = from }: Delivery): void {
-    const atMs = (this.#history.unrestMs = systemClock.elapsed());
+    const atMs = (this.#history.busyMs = systemClock.elapsed());
     this.#history.deliveries.push({ topic, partition, request, from: Math.max(from, fetchOffset), to, atMs });
   }
 
@@ -183,38 +183,37 @@ export class Recorder implements Check {
     const { acks, timeoutMs } = body;
     const history = this.#history;
     history.longestTimeoutMs = Math.max(history.longestTimeoutMs, timeoutMs);
-    history.unrestMs = request.arrivedMs;
-    const offers = partitionsProduced(body, this.#stored).flatMap(({ topic, partition, batch, entryIn }) => {
+    history.busyMs = request.arrivedMs;
+    const sends = partitionsProduced(body, this.#stored).flatMap(({ topic, partition, batch, entryIn }) => {
       if (topic === undefined || batch === undefined) return [];
       const { producerId: id, producerEpoch: epoch, baseSequence: sequence } = batch;
       const producer = id < 0 ? undefined : { id, epoch, sequence };
-      const offer: Offer = { topic, partition, request, acks, producer, isAcknowledged: false };
+      const attempt: ProduceAttempt = { topic, partition, request, acks, producer, isAcknowledged: false };
       const topicName = stableName(topic.name);
       history.writers.set(topicName, (history.writers.get(topicName) ?? new Set()).add(request.link));
       for (const record of mapRecords(batch, (each) => this.#decoder.read(each, { topicName }))) {
-        const known = history.offers.get(idOf(record));
-        if (known === undefined) history.offers.set(idOf(record), { record, attempts: [offer] });
-        else known.attempts.push(offer);
+        const known = history.sends.get(idOf(record));
+        if (known === undefined) history.sends.set(idOf(record), { record, attempts: [attempt] });
+        else known.attempts.push(attempt);
       }
-      return { offer, entryIn };
+      return { attempt, entryIn };
     });
     let changed: unknown;
     return {
       answered: (result, response) => {
         changed = response;
-        for (const { offer, entryIn } of offers) {
+        for (const { attempt, entryIn } of sends) {
           const { baseOffset = -1, errorCode = ErrorCode.NONE } = entryIn(result) ?? {};
-          if (baseOffset >= 0 && errorCode === ErrorCode.NONE) offer.baseOffset = baseOffset;
+          if (baseOffset >= 0 && errorCode === ErrorCode.NONE) attempt.baseOffset = baseOffset;
         }
       },
       ended: (isDelivered, ofFault) => {
-        for (const { offer, entryIn } of offers) {
-          offer.endedMs = systemClock.elapsed();
-          if (!isDelivered) continue;
+        if (!isDelivered) return;
+        for (const { attempt, entryIn } of sends) {
           const answer = entryIn(changed ?? ofFault);
           const { errorCode = ErrorCode.NONE } = answer ?? {};
-          if (errorCode !== ErrorCode.NONE) offer.error = errorName(errorCode);
-          else offer.isAcknowledged = answer !== undefined;
+          if (errorCode !== ErrorCode.NONE) attempt.error = errorName(errorCode);
+          else attempt.isAcknowledged = answer !== undefined;
         }
       },
     };
@@ -229,7 +228,7 @@ export class Recorder implements Check {
     history.hasMembers = true;
     return {
       ended: () => {
-        if (history.joining.delete(request)) history.unrestMs = systemClock.elapsed();
+        if (history.joining.delete(request)) history.busyMs = systemClock.elapsed();
       },
     };
   }

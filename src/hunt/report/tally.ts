@@ -44,7 +44,7 @@ export class Tally {
     const breaks = run.faults.flatMap((fault) => (fault.kind === 'broken connection' && counts ? fault.rule : []));
     if (breaks[0] !== undefined && !this.#unused && !this.#positions.has(kind))
       this.#positions.set(kind, positionsTried(breaks, breaks[0].dependency, baseline.second));
-    if (run.ending !== 'late') this.#comparedRuns.set(kind, (this.#comparedRuns.get(kind) ?? 0) + counts);
+    if (run.ending !== 'out of time') this.#comparedRuns.set(kind, (this.#comparedRuns.get(kind) ?? 0) + counts);
     this.#sums.runs++;
     this.#sums.runsMs += Math.max(run.durationMs - idleMs(run.plan, baseline), baseline.second.durationMs);
     this.#sums.duplicates += duplicates;

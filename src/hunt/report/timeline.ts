@@ -1,197 +1,229 @@
-/** The events of a run, as lines of the report. Each says only what a broker, a relay or a process has shown. */
+/** The events of a run, as lines of the report. They are chosen by their time, and say only what a broker, a relay or a process has shown. */
 import { counted } from '../../base/index.ts';
 import { placeName, type SeenRequest } from '../../observing/index.ts';
-import { idOf, type Event, type Offer, type Written } from '../history/history.ts';
+import type { FaultEvent } from '../faults/active-faults.ts';
+import { idOf, type Event, type ProduceAttempt, type Written } from '../history/history.ts';
 import { NO_ERROR } from '../history/responses.ts';
-import type { Run } from '../results/run.ts';
+import type { Baseline, Run } from '../results/run.ts';
 import { progressMsOf } from '../results/standstill.ts';
-import { QUIET } from '../service/pauses.ts';
 import type { Life } from '../service/program.ts';
-import { disturbedSpan, instancesOf, type Trace } from './trace.ts';
+import type { RelayedRequest } from '../service/relay.ts';
+import { requestDescriber } from './request-text.ts';
+import { consumptionIn, endMsOf, instancesOf, type Trace } from './trace.ts';
 
-/** Of each sort of event. */
-const SHOWN = 4;
-const SHOWN_CHARACTERS = 200;
-/** An error is printed a little after its cause. */
-const PRINT_DELAY_MS = 500;
+/** A client in a loop can send thousands. Faults and lines of the log have no limit. */
+const MAX_REQUESTS = 100;
+const SLOW_RESPONSE_MS = 1_000;
 /** By SIGKILL and SIGTERM. A launcher such as npm can end like this although its service has not. */
 const EXITS_BY_SIGNAL: readonly unknown[] = [137, 143];
 /** A restart or a rebalance repeats a request once or twice. */
 const MIN_REPEATS = 3;
+const SHOWN_REPEATS = 2;
 
-/** The first and the last ones. */
-const excerpt = <T>(all: readonly T[], count = SHOWN): readonly T[] =>
-  all.length > count ? [...all.slice(0, count / 2), ...all.slice(-count / 2)] : all;
+/** What a timeline is about. */
+export interface Subject {
+  readonly traces: readonly Trace[];
+  /** The word by which a request to a dependency can name the input. */
+  readonly word?: string | undefined;
+  /** The records whose Produce requests are shown, by what the timeline calls them. */
+  readonly sent: Readonly<Record<string, Written>>;
+}
 
 const secondsIn = ({ startMs }: Run, atMs: number): string => `${((atMs - startMs) / 1_000).toFixed(2)} s`;
+const byTime = (one: Event, other: Event): number => one.atMs - other.atMs;
 
-function senderOf(request: SeenRequest, run: Run, isOfApplication: boolean): string {
+function senderOf(request: SeenRequest, run: Run, isOfApplication = true): string {
   const numbers = isOfApplication ? instancesOf(request, run) : [];
   return numbers.length === 0 ? request.client.name : `instance ${numbers.join(' or ')}`;
 }
 
-export const attemptsOf = (record: Written, { history }: Run): readonly Offer[] =>
-  history.offers.get(idOf(record))?.attempts ?? [];
+export const attemptsOf = (record: Written, { history }: Run): readonly ProduceAttempt[] =>
+  history.sends.get(idOf(record))?.attempts ?? [];
 
-function outcomeOf({ error, baseOffset, isAcknowledged, acks }: Offer): string {
+function outcomeOf({ error, baseOffset, isAcknowledged, acks }: ProduceAttempt): string {
   if (acks === 0) return 'with acks=0, it expects no response';
   if (error !== undefined) return `it gets ${error}`;
-  if (isAcknowledged) return `acknowledged with the batch at offset ${baseOffset}`;
+  if (isAcknowledged) return `acknowledged${acks === 1 ? ' with acks=1' : ''}, in the batch at offset ${baseOffset}`;
   return baseOffset === undefined ? 'it gets no response' : 'stored, but it gets no response';
 }
 
-export const attemptEvents = (attempts: readonly Offer[], what: string, run: Run, isOfApplication: boolean): Event[] =>
-  excerpt(attempts).map((offer) => {
-    const { request, producer } = offer;
-    const number = attempts.length > 1 ? `, attempt ${attempts.indexOf(offer) + 1}` : '';
-    const sequence = producer && ` (producer ${producer.id}, epoch ${producer.epoch}, sequence ${producer.sequence})`;
-    const sends = `${senderOf(request, run, isOfApplication)} sends ${what} to ${placeName(offer)}${number}${sequence ?? ''}`;
-    return { atMs: request.arrivedMs, untilMs: offer.endedMs, text: `${sends}: ${outcomeOf(offer)}` };
-  });
-
-export function traceEvents(traces: readonly Trace[], run: Run): Event[] {
-  const events = new Map<object, Event>();
-  const add = (event: { request: SeenRequest }, atMs: number, what: string): void =>
-    void events.set(event, { atMs, text: `${senderOf(event.request, run, true)} ${what}` });
-  for (const { deliveries, commit, jump, resumption } of traces) {
-    for (const each of [...excerpt(deliveries), ...(resumption ? [resumption] : [])]) {
-      const offsets = each.to - each.from > 1 ? `offsets ${each.from} to ${each.to - 1}` : `offset ${each.from}`;
-      add(each, each.atMs, `gets ${offsets} of ${placeName(each)}`);
-    }
-    if (commit)
-      add(
-        commit,
-        commit.request.arrivedMs,
-        `commits ${placeName(commit)} up to and including offset ${commit.offset - 1}`,
-      );
-    if (jump === undefined) continue;
-    const skips = `and skips ${counted(jump.to - jump.from, 'record')} from offset ${jump.from}`;
-    const how = {
-      offset: `${skips}; its group has committed offset ${jump.from}`,
-      'no offset': `${skips}; its group has no offset`,
-      'no group': `at offset ${jump.to}; it has no group`,
-    }[jump.had];
-    add(jump, jump.atMs, `begins at the end of ${placeName(jump)}, ${how}`);
-  }
+/** Each Produce request with a record of the subject, and the others that were not acknowledged. */
+function sendEvents({ sent }: Subject, run: Run, { second }: Baseline): Event[] {
+  const events = new Map<ProduceAttempt, Event>();
+  const add = (attempt: ProduceAttempt, { topicName }: Written, what: string): void => {
+    const { request, producer } = attempt;
+    const sender = senderOf(request, run, second.application.writes.has(topicName));
+    const sequence = producer
+      ? ` (producer ${producer.id}, epoch ${producer.epoch}, sequence ${producer.sequence})`
+      : '';
+    const text = `${sender} sends ${what} to ${placeName(attempt)}${sequence}: ${outcomeOf(attempt)}`;
+    events.set(attempt, { atMs: request.arrivedMs, text });
+  };
+  for (const { record, attempts } of run.history.sends.values())
+    for (const attempt of attempts)
+      if (!attempt.isAcknowledged && attempt.acks !== 0) add(attempt, record, 'other records');
+  for (const [name, record] of Object.entries(sent).toReversed())
+    for (const attempt of attemptsOf(record, run)) add(attempt, record, name);
   return [...events.values()];
 }
 
-/** The requests that come again and again after the last progress: those that fail, or else the most frequent ones. */
-export function repeatedRequests(run: Run): (Event & { readonly isRefused: boolean })[] {
+function consumerEvents(run: Run, baseline: Baseline): Event[] {
+  const { deliveries, commits, jumps } = consumptionIn(run, baseline);
+  const eventOf = (request: SeenRequest, atMs: number, what: string): Event => ({
+    atMs,
+    text: `${senderOf(request, run)} ${what}`,
+  });
+  return [
+    ...deliveries.map((each) => {
+      const offsets = each.to - each.from > 1 ? `offsets ${each.from} to ${each.to - 1}` : `offset ${each.from}`;
+      return eventOf(each.request, each.atMs, `gets ${offsets} of ${placeName(each)}`);
+    }),
+    ...commits.map((each) => {
+      const what = each.offset > 0 ? `up to and including offset ${each.offset - 1}` : 'at its start';
+      return eventOf(each.request, each.request.arrivedMs, `commits ${placeName(each)} ${what}`);
+    }),
+    ...jumps.map((each) => {
+      const group = {
+        offset: `its group has committed offset ${each.from}`,
+        'no offset': 'its group has no offset',
+        'no group': 'it has no group',
+      }[each.had];
+      return eventOf(
+        each.request,
+        each.atMs,
+        `begins at the end of ${placeName(each)}, at offset ${each.to}; ${group}`,
+      );
+    }),
+  ];
+}
+
+function responseOf({ isAnswered, tookMs = 0 }: RelayedRequest): string {
+  if (!isAnswered) return 'no response';
+  return tookMs < SLOW_RESPONSE_MS ? 'a response' : `a response after ${(tookMs / 1_000).toFixed(1)} s`;
+}
+
+/** For a standstill: the requests that come again and again after the last progress. Those that fail, or else the most frequent ones. */
+function repeatedRequests(run: Run): Event[] {
   const sinceMs = progressMsOf(run.history);
-  const endMs = run.startMs + run.durationMs;
   const all = [...run.history.responses.values()]
     .map(({ outcome, requests }) => ({
       outcome,
-      requests: requests.filter(({ arrivedMs }) => sinceMs < arrivedMs && arrivedMs < endMs),
+      requests: requests.filter(({ arrivedMs }) => sinceMs < arrivedMs && arrivedMs < endMsOf(run)),
     }))
     .filter(({ requests }) => requests.length >= MIN_REPEATS)
     .sort((one, other) => other.requests.length - one.requests.length);
   const failing = all.filter(({ outcome }) => outcome !== NO_ERROR);
-  return (failing.length > 0 ? failing : all).slice(0, SHOWN / 2).map(({ outcome, requests }) => {
+  return (failing.length > 0 ? failing : all).slice(0, SHOWN_REPEATS).map(({ outcome, requests }) => {
     const [first, last] = [requests[0], requests.at(-1)] as [SeenRequest, SeenRequest];
-    const sender =
-      first.link === last.link
-        ? senderOf(first, run, run.instances.length > 0 && run.input.length > 0)
-        : first.client.name;
+    const sender = senderOf(first, run, first.link === last.link && run.input.length > 0);
     return {
       atMs: first.arrivedMs,
       text: `${sender} sends ${first.api} ${requests.length} times until ${secondsIn(run, last.arrivedMs)}, and gets ${outcome}`,
-      isRefused: outcome !== NO_ERROR && endMs - last.arrivedMs < QUIET.partial,
     };
   });
 }
 
+function logEvents(who: string, { output, endMs, discardedMs }: Life): Event[] {
+  return [
+    ...(discardedMs ? [{ atMs: discardedMs, text: `not shown: the log of ${who} until now, which is too long` }] : []),
+    // The last lines can arrive after the end of their process.
+    ...output.map(({ atMs, text }) => ({ atMs: Math.min(atMs, endMs), text: `${who} prints: ${text}` })),
+  ];
+}
+
+/** Without `--app`, the command is the program under test. */
+function processEvents({ instances, command }: Run): Event[] {
+  if (instances.length === 0) return command === undefined ? [] : logEvents('the command', command);
+  return instances.flatMap((life, index) => {
+    const who = `instance ${index + 1}`;
+    const ends = EXITS_BY_SIGNAL.includes(life.exitCode) ? 'ends' : `exits with ${life.exitCode}`;
+    return [
+      ...(index > 0 ? [{ atMs: life.startMs, text: `${who} starts` }] : []),
+      ...logEvents(who, life),
+      { atMs: life.endMs, text: `${who} ${ends}` },
+    ];
+  });
+}
+
 /** `order-1` is not in `order-10`. */
-export const hasWord = (text: string, word: string): boolean =>
+const hasWord = (text: string, word: string): boolean =>
   text
     .split(word)
     .slice(1)
     .some((rest) => !/^\d/.test(rest));
 
-/** The requests to dependencies that name the record, within a span of time. */
-export function dependencyEvents(word: string, run: Run, [fromMs, toMs]: readonly [number, number]): Event[] {
-  const quoted = JSON.stringify(word);
-  return run.dependencies.flatMap(({ name, requests }) => {
-    const events = requests
-      .filter(({ atMs, text }) => fromMs <= atMs && atMs <= toMs && hasWord(text, word))
-      .map(({ atMs, isAnswered }) => ({
-        atMs,
-        text: `a request to ${name} contains ${quoted}, and gets ${isAnswered ? 'a' : 'no'} response`,
-      }));
-    const leftOut = events.slice(SHOWN / 2, -SHOWN / 2);
-    const text = `not shown: ${counted(leftOut.length, 'further request')} to ${name} with ${quoted}`;
-    return excerpt(events).toSpliced(SHOWN / 2, 0, ...leftOut.slice(0, 1).map(({ atMs }) => ({ atMs, text })));
-  });
-}
+/** A bad record stays in its partition, and the memory of an instance stays lost. */
+const lastsUntilMs = ({ atMs, fault }: FaultEvent): number =>
+  fault.isBadInput || fault.endsApplication ? Infinity : atMs + (fault.durationMs ?? 0);
 
-/** The lines that name the record, or that the calm run has not printed, apart from their numbers. */
-export function outputEvents(
-  word: string | undefined,
+/**
+ * The timeline begins when the subject is first delivered or sent, or with a fault that still lasts then. If no fault lasts or
+ * follows, it begins with the last one before.
+ * @returns that time, and the end of the requests: the next delivery after the last request of the subject, and after a fault
+ */
+function spanOf(
+  { traces, word, sent }: Subject,
   run: Run,
-  calm: Run,
-  [fromMs, toMs]: readonly [number, number],
-): Event[] {
-  const shapeOf = (text: string): string => text.replace(/[\da-f]*\d[\da-f]*/g, '0');
-  const seen = new Set(calm.instances.flatMap(({ output }) => output.map(({ text }) => shapeOf(text))));
-  const lines = run.instances
-    // The last lines can arrive after the end of their process.
-    .flatMap(({ output, endMs }, at) =>
-      output.map(({ atMs, text }) => ({ atMs: Math.min(atMs, endMs), text, instance: at + 1 })),
-    )
-    .filter(({ atMs, text }) => fromMs <= atMs && atMs <= toMs + PRINT_DELAY_MS && /^\S/.test(text));
-  const naming = lines.filter(({ text }) => word !== undefined && hasWord(text, word));
-  const unusual = lines.filter(({ text }) => seen.size < seen.add(shapeOf(text)).size);
-  return [...new Set([...excerpt(naming), ...excerpt(unusual)])].map(({ atMs, text, instance }) => ({
-    atMs,
-    text: `instance ${instance} prints: ${text.length > SHOWN_CHARACTERS ? `${text.slice(0, SHOWN_CHARACTERS)}...` : text}`,
-  }));
+  baseline: Baseline,
+): { fromMs: number; requestsToMs: number } {
+  const times = [
+    ...traces.flatMap(({ deliveries }) => deliveries.map(({ atMs }) => atMs)),
+    ...Object.values(sent).flatMap((record) => attemptsOf(record, run).map(({ request }) => request.arrivedMs)),
+  ].sort((one, other) => one - other);
+  const [firstMs = -Infinity] = times;
+  const failures = run.faultEvents.filter(({ fault }) => !fault.isHarmless).sort(byTime);
+  const faultMs = (failures.find((each) => lastsUntilMs(each) >= firstMs) ?? failures.at(-1))?.atMs;
+  const naming = run.dependencies.flatMap(({ requests }) => requests.filter(({ text }) => word && hasWord(text, word)));
+  const lastMs = [
+    ...times,
+    ...naming.map(({ atMs }) => atMs),
+    ...traces.map(({ commit }) => commit?.request.arrivedMs ?? (baseline.hasCommitted ? Infinity : -Infinity)),
+  ].reduce((latest, atMs) => Math.max(latest, atMs), faultMs ?? -Infinity);
+  const next = traces.length > 0 ? run.history.deliveries.find(({ atMs }) => atMs > lastMs) : undefined;
+  return {
+    fromMs: times.length === 0 ? (faultMs ?? -Infinity) : Math.min(firstMs, faultMs ?? Infinity),
+    requestsToMs: next?.atMs ?? Infinity,
+  };
 }
 
-/** Those that ended before the run did. */
-export const endedIn = ({ instances, startMs, durationMs }: Run): Life[] =>
-  instances.filter(({ endMs }) => endMs < startMs + durationMs);
+function withinLimit(requests: Event[]): Event[] {
+  const leftOut = requests.slice(MAX_REQUESTS / 2, -MAX_REQUESTS / 2);
+  const note = leftOut
+    .slice(0, 1)
+    .map(({ atMs }) => ({ atMs, text: `not shown: the next ${counted(leftOut.length, 'request')}` }));
+  return requests.toSpliced(MAX_REQUESTS / 2, leftOut.length, ...note);
+}
 
-function instanceEvents(run: Run): Event[] {
-  const numberOf = (life: Life): number => run.instances.indexOf(life) + 1;
-  return [
-    ...excerpt(run.instances.slice(1), 2).map((life) => ({
-      atMs: life.startMs,
-      text: `instance ${numberOf(life)} starts`,
+/** A service can hold a record long after its commit, so the faults and the log go on to the end of the run. All times are from one clock. */
+export function timelineOf(subject: Subject, run: Run, baseline: Baseline): string[] {
+  const { fromMs, requestsToMs } = spanOf(subject, run, baseline);
+  const isShown = ({ atMs }: Event): boolean => fromMs <= atMs && atMs < endMsOf(run);
+  const describe = requestDescriber(
+    [run, baseline.second].flatMap(({ dependencies }) => dependencies.flatMap(({ requests }) => requests)),
+  );
+  const dependencyEvents = run.dependencies.flatMap(({ name, requests }) =>
+    requests.map((request) => ({
+      atMs: request.atMs,
+      text: `the application sends ${describe(request)} to ${name}, and gets ${responseOf(request)}`,
     })),
-    ...excerpt(endedIn(run), 2).map((life) => ({
-      atMs: life.endMs,
-      text: `instance ${numberOf(life)} ${EXITS_BY_SIGNAL.includes(life.exitCode) ? 'ends' : `exits with ${life.exitCode}`}`,
-    })),
+  );
+  const requests = [...consumerEvents(run, baseline), ...sendEvents(subject, run, baseline), ...dependencyEvents]
+    .filter((event) => isShown(event) && event.atMs <= requestsToMs)
+    .sort(byTime);
+  const faults = run.faultEvents
+    .filter(({ atMs }) => atMs >= fromMs)
+    .map(({ atMs, text, request }) => ({ atMs, text: `FAULT: ${request ? `at ${describe(request)}, ` : ''}${text}` }));
+  const earlier = run.faultEvents.length - faults.length;
+  const events = [
+    ...withinLimit(requests),
+    ...faults,
+    ...processEvents(run).filter(isShown),
+    ...run.history.events,
+    ...(run.ending === 'stuck' ? repeatedRequests(run) : []),
+    ...[{ atMs: requestsToMs, text: 'not shown: the requests from here on' }].filter(isShown),
   ];
-}
-
-/** The faults of the brokers that came last before the end of the events, the broken connections during them, and all others. */
-function faultEvents({ faultEvents: all }: Run, firstMs: number, lastMs: number): Event[] {
-  const breaks = all.filter(({ fault, atMs }) => fault.kind === 'broken connection' && atMs <= lastMs);
-  const during = breaks.filter(({ atMs }) => atMs >= firstMs);
-  const others = all.filter(({ fault }) => fault.kind !== 'request' && fault.kind !== 'broken connection');
-  const ofBrokers = all.filter(({ fault, atMs }) => fault.kind === 'request' && atMs <= lastMs);
-  const lasts = [...new Map(ofBrokers.map((event) => [event.fault, event])).values()];
-  const failures = lasts.filter(({ fault }) => !fault.isHarmless);
-  const shown = (lasts.length <= SHOWN || failures.length === 0 ? lasts : failures).slice(-SHOWN);
-  return [...others, ...(during.length > 0 ? during : breaks.slice(-1)), ...shown].map(({ atMs, text }) => ({
-    atMs,
-    text: `FAULT: ${text}`,
-  }));
-}
-
-/** The span of the faults and these events. */
-export function spanOf(events: readonly Event[], run: Run): readonly [number, number] {
-  const times = [...events.map(({ atMs }) => atMs), ...disturbedSpan(run)];
-  return [Math.min(...times), Math.max(...times)];
-}
-
-/** Adds the faults and the lives of the instances to the events of a record. All times are from one clock, and give the order. */
-export function timelineOf(events: readonly Event[], printed: readonly Event[], run: Run): string[] {
-  const times = events.flatMap(({ atMs, untilMs = atMs }) => [atMs, untilMs]);
-  const faults = faultEvents(run, Math.min(...times), events.length === 0 ? Infinity : Math.max(...times));
-  return [...events, ...printed, ...faults, ...run.history.events, ...instanceEvents(run)]
-    .sort((one, other) => one.atMs - other.atMs)
-    .map(({ atMs, text }) => `${secondsIn(run, atMs).padStart(10)}  ${text}`);
+  return [
+    `Timeline${earlier > 0 ? `, without ${counted(earlier, 'earlier fault')}` : ''}:`,
+    ...events.sort(byTime).map(({ atMs, text }) => `${secondsIn(run, atMs).padStart(10)}  ${text}`),
+  ];
 }

@@ -1,7 +1,14 @@
-/** Follows the input of a result through a run: its deliveries, and the commit that has passed it. */
+/** Follows the input of a result through a run: its deliveries, and the first commit that includes it. */
 import { placeKey, type Commit, type SeenRequest } from '../../observing/index.ts';
 import { stableName } from '../../test-kit/index.ts';
-import { isBad, readRecords, type History, type Move, type StoredRecord, type Written } from '../history/history.ts';
+import {
+  isBad,
+  readRecords,
+  type History,
+  type FetchedRange,
+  type StoredRecord,
+  type Written,
+} from '../history/history.ts';
 import { Sources } from '../history/sources.ts';
 import type { Baseline, Run } from '../results/run.ts';
 import { groupFinder, inputsOf, type Group } from '../results/totals.ts';
@@ -12,12 +19,8 @@ const ACCEPT_MS = 50;
 
 export interface Trace {
   readonly input: StoredRecord;
-  readonly deliveries: readonly Move[];
+  readonly deliveries: readonly FetchedRange[];
   readonly commit: Commit | undefined;
-  /** A consumer has begun behind it. */
-  readonly jump: History['jumps'][number] | undefined;
-  /** The first delivery after a restart, if it lies behind the input although that was not committed. */
-  readonly resumption: Move | undefined;
 }
 
 /** The input records that a result can stem from. None for a record that the command writes. */
@@ -37,40 +40,29 @@ export function inputsBehind(result: Written, { history }: Run, { second: { appl
   return byNumber && results.length > 1 ? { word: byNumber.word, inputs: [byNumber.input] } : group;
 }
 
-export function tracesOf(inputs: readonly StoredRecord[], { history, instances }: Run, { second }: Baseline): Trace[] {
-  // A test may read the same topic.
+export const endMsOf = ({ startMs, durationMs }: Run): number => startMs + durationMs;
+
+/** What the consumers of the application have done before the hunt stopped it. A test may read the same topic. */
+export function consumptionIn(run: Run, { second }: Baseline): Pick<History, 'deliveries' | 'commits' | 'jumps'> {
   const clientIds = new Set(second.application.callers.map(({ clientId }) => clientId));
   const known = new Set([...second.history.callers.values()].map(({ clientId }) => clientId));
-  const isOwn = ({ request: { client } }: { request: SeenRequest }): boolean =>
-    clientIds.size === 0 || clientIds.has(stableName(client.id)) || !known.has(stableName(client.id));
-  const deliveries = Map.groupBy(history.deliveries.filter(isOwn), placeKey);
-  const commits = Map.groupBy(history.commits.filter(isOwn), placeKey);
-  return inputs.map((input) => {
-    const key = placeKey(input);
-    const covers = ({ from, to }: Move): boolean => from <= input.offset && input.offset < to;
-    const all = deliveries.get(key) ?? [];
-    const own = all.filter(covers);
-    const commit = commits.get(key)?.find(({ offset }) => offset > input.offset);
-    const restart = instances.slice(1).find(({ startMs }) => startMs > (own.at(-1)?.atMs ?? -Infinity));
-    const next = restart && all.find(({ request }) => request.link.openedMs > restart.startMs);
-    const isPassedOver =
-      next !== undefined && next.from > input.offset && (commit?.request.arrivedMs ?? Infinity) > next.atMs;
-    return {
-      input,
-      deliveries: own,
-      commit,
-      resumption: isPassedOver ? next : undefined,
-      jump: history.jumps.find((each) => placeKey(each) === key && isOwn(each) && covers(each)),
-    };
-  });
+  const counts = ({ request: { client, arrivedMs } }: { request: SeenRequest }): boolean =>
+    arrivedMs <= endMsOf(run) &&
+    (clientIds.size === 0 || clientIds.has(stableName(client.id)) || !known.has(stableName(client.id)));
+  const { deliveries, commits, jumps } = run.history;
+  return { deliveries: deliveries.filter(counts), commits: commits.filter(counts), jumps: jumps.filter(counts) };
 }
 
-/** From the first fault to the last thing that the faults have set off. */
-export function disturbedSpan({ faultEvents, history, instances }: Run): readonly [fromMs: number, toMs: number] {
-  const failures = faultEvents.filter(({ fault }) => !fault.isHarmless);
-  const times = [...(failures.length > 0 ? failures : faultEvents), ...history.events].map(({ atMs }) => atMs);
-  const all = [...times, ...instances.slice(1).map(({ startMs }) => startMs)].sort((one, other) => one - other);
-  return [all[0] ?? -Infinity, all.at(-1) ?? Infinity];
+export function tracesOf(inputs: readonly StoredRecord[], run: Run, baseline: Baseline): Trace[] {
+  const consumption = consumptionIn(run, baseline);
+  const deliveries = Map.groupBy(consumption.deliveries, placeKey);
+  const commits = Map.groupBy(consumption.commits, placeKey);
+  return inputs.map((input) => ({
+    input,
+    deliveries:
+      deliveries.get(placeKey(input))?.filter(({ from, to }) => from <= input.offset && input.offset < to) ?? [],
+    commit: commits.get(placeKey(input))?.find(({ offset }) => offset > input.offset),
+  }));
 }
 
 /** The numbers of the instances that can have sent a request, from 1. A connection belongs to a process that ran all its time. */

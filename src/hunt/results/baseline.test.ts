@@ -29,7 +29,7 @@ test('results that only the first calm run has point to --reset', () => {
 
 test('an application that has fetched in the first calm run gets no advice about its topics', () => {
   const plan = { name: 'calm', faults: [], first: runOf(historyOf(['a'])) };
-  expect(calmFailureOf(runOf(historyOf([]), { ending: 'deaf', plan }), {} as HuntOptions, false)).toEqual([
+  expect(calmFailureOf(runOf(historyOf([]), { ending: 'never fetched', plan }), {} as HuntOptions, false)).toEqual([
     'the application has fetched in the first calm run, but not in the second',
   ]);
 });

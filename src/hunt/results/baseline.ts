@@ -68,22 +68,22 @@ export function calmFailureOf(
   const unreachable = run.dependencies.find(({ failure }) => failure !== undefined);
   if (unreachable !== undefined) return [`the relay of ${unreachable.name} has no server: ${unreachable.failure}`];
   if (ending === 'crashed') return ['the application failed on a calm cluster', ...ofAddress];
-  if (ending === 'deaf' && run.application.hasExited)
+  if (ending === 'never fetched' && run.application.hasExited)
     return [
       'the application exited with 0 before its first fetch',
       '--app must keep running, and wait for records.',
       ...ofAddress,
     ];
-  if (ending === 'deaf' && run.plan.first !== undefined)
+  if (ending === 'never fetched' && run.plan.first !== undefined)
     return ['the application has fetched in the first calm run, but not in the second'];
-  if (ending === 'deaf') {
+  if (ending === 'never fetched') {
     const topics = run.input.map(([topic]) => topic).join(', ');
     const advice = run.hasClient
       ? `It has connected. Check that it reads a topic of --input: ${topics}.`
       : ADDRESS_ADVICE;
     return ['the application has not fetched from the cluster', advice];
   }
-  if (ending === 'late')
+  if (ending === 'out of time')
     return ['a calm run did not end within --time. A service that never ends belongs in --app', ...ofAddress];
   if (ending === 'unreadable') return ['a partition could not be read'];
   if (exitCode !== 0) return [`the command exited with ${exitCode} on a calm cluster`, ...ofAddress];
@@ -169,7 +169,7 @@ export function comparedOf({ expected, second: run }: Baseline): string[] {
 }
 
 /** What the hunt cannot see. */
-export function limitsOf({ expected, second: run }: Baseline): string[] {
+export function limitsOf({ expected, commitMs, second: run }: Baseline): string[] {
   const { reads, writes } = run.application;
   const countOf = (names: ReadonlySet<string>): number =>
     expected.topics.reduce((sum, { name, records }) => sum + (names.has(name) ? records.length : 0), 0);
@@ -183,6 +183,10 @@ export function limitsOf({ expected, second: run }: Baseline): string[] {
   if (results > 0 && results < inputs && !hasTotals)
     lines.push(
       `Even without faults, ${inputs} records gave only ${counted(results, 'result')}. The hunt takes that for intended; check that it is.`,
+    );
+  if (run.input.length > 0 && run.history.hasMembers && commitMs === undefined)
+    lines.push(
+      'The application committed no offset in a calm run. If it commits less often than the hunt has waited, raise --wait.',
     );
   for (const { name, requests } of run.dependencies.filter((each) => fallsSilent(each, run)))
     lines.push(

@@ -173,28 +173,28 @@ export const isRight = ({ missing, unexpected }: Difference): boolean => missing
 
 export interface Reordering {
   readonly late: StoredRecord;
-  readonly overtaker: StoredRecord;
+  readonly newer: StoredRecord;
 }
 
 /**
- * A record whose first attempt failed, and which is stored behind one with the same key that its client offered later. If a copy of
+ * A record whose first attempt failed, and which is stored behind one with the same key that its client sent later. If a copy of
  * that one follows, the application has repeated both, and their last order is right. Records without a key have no order, and neither
  * have those of two processes, which may read the partitions of their input in any sequence.
  */
-export function reorderings({ stored, offers, interruptions }: History): Reordering[] {
+export function reorderings({ stored, sends, interruptions }: History): Reordering[] {
   const keyed = stored.filter(({ key }) => key !== null);
   const lanes = Map.groupBy(keyed, (record) => `${placeKey(record)} ${record.key}`);
   return [...lanes.values()].flatMap((lane) => {
     const counts = occurrences(lane.map(({ content }) => content));
     return lane.flatMap((late, at) => {
-      const overtaker = lane[at - 1];
-      if (overtaker === undefined || counts.get(late.content) !== 1 || counts.get(overtaker.content) !== 1) return [];
-      const [first, later] = [late, overtaker].map((record) => offers.get(idOf(record))?.attempts[0]);
+      const newer = lane[at - 1];
+      if (newer === undefined || counts.get(late.content) !== 1 || counts.get(newer.content) !== 1) return [];
+      const [first, later] = [late, newer].map((record) => sends.get(idOf(record))?.attempts[0]);
       if (first === undefined || later === undefined || first.isAcknowledged || first.acks === 0) return [];
-      const lastMs = offers.get(idOf(late))?.attempts.at(-1)?.request.arrivedMs ?? 0;
+      const lastMs = sends.get(idOf(late))?.attempts.at(-1)?.request.arrivedMs ?? 0;
       if (interruptions.some(({ atMs }) => first.request.arrivedMs <= atMs && atMs <= lastMs)) return [];
       const isProven = first.request.client === later.request.client && first.request.order < later.request.order;
-      return isProven && !OF_STREAMS.test(late.topicName) ? { late, overtaker } : [];
+      return isProven && !OF_STREAMS.test(late.topicName) ? { late, newer } : [];
     });
   });
 }

@@ -1,13 +1,13 @@
 import { expect, test } from '@jest/globals';
 import { historyOf, baselineWith, faultsOf, runOf } from '../../../test/support/hunted-runs.ts';
 import type { Commit } from '../../observing/index.ts';
-import { endingOf, type Moment, type Standing } from './ending.ts';
-import type { History, Move } from '../history/history.ts';
+import { endingOf, type RunState, type AppState } from './ending.ts';
+import type { History, FetchedRange } from '../history/history.ts';
 
 const ALL = historyOf(['a', 'b', 'c']);
 const SOME = historyOf(['a']);
 const NONE = historyOf([]);
-const REPLAY = { name: 'a replay', faults: [], isReplay: true };
+const UNCOMMITTED = { hasCommitted: false, canCommit: true };
 const OUTAGE = { name: '', faults: faultsOf({ dependency: 'DB', call: 1, fail: 'refuse', for: '40 s' }) };
 const BAD_RECORD = { name: 'a bad record', faults: faultsOf({ topic: 'orders', badRecord: 2 }) };
 
@@ -15,7 +15,7 @@ const BAD_RECORD = { name: 'a bad record', faults: faultsOf({ topic: 'orders', b
 const fetching = (...offsets: number[]): History => ({
   ...SOME,
   deliveries: offsets.map(
-    (from, at) => ({ topic: { name: 'orders', id: '' }, partition: 0, from, to: 3, atMs: at * 1_000 }) as Move,
+    (from, at) => ({ topic: { name: 'orders', id: '' }, partition: 0, from, to: 3, atMs: at * 1_000 }) as FetchedRange,
   ),
   progressMs: 60_000,
 });
@@ -23,20 +23,20 @@ const fetching = (...offsets: number[]): History => ({
 /** A service that gets a record of each of two partitions at these times, and commits only the second. */
 function goneOn(...times: number[]): History {
   const topic = { name: 'orders', id: '' };
-  const deliveries = times.map((atMs, partition) => ({ topic, partition, from: 0, to: 1, atMs }) as Move);
+  const deliveries = times.map((atMs, partition) => ({ topic, partition, from: 0, to: 1, atMs }) as FetchedRange);
   return { ...SOME, deliveries, commits: [{ topic, partition: 1, offset: 1, request: { arrivedMs: 0 } } as Commit] };
 }
 
 /** The ending of a run in which nothing happens after time 0, and the first whole second at which it is known. */
-function endOf(moment: Partial<Moment>, standing: Partial<Standing>): string {
-  const app: Standing = {
+function endOf(state: Partial<RunState>, appState: Partial<AppState>): string {
+  const app: AppState = {
     ...runOf(ALL).application,
     exitCode: undefined,
     isDeploying: false,
     isJoining: false,
     canCommit: false,
     hasOpenTransaction: false,
-    ...standing,
+    ...appState,
   };
   for (let seconds = 0; ; seconds++) {
     const ending = endingOf({
@@ -53,27 +53,35 @@ function endOf(moment: Partial<Moment>, standing: Partial<Standing>): string {
       hasUnreadResults: false,
       needsResults: true,
       app,
-      ...moment,
+      ...state,
     });
     if (ending !== undefined) return `${ending} at ${seconds}`;
   }
 }
 
-type Case = [string, Partial<Moment>, Partial<Standing>, string];
+type Case = [string, Partial<RunState>, Partial<AppState>, string];
 
 test.each<Case>([
   ['with all results', {}, {}, 'ended at 3'],
   ['with all results and no commit', {}, { hasCommitted: false }, 'ended at 6'],
-  ['whose first commit is still to come', {}, { hasCommitted: false, canCommit: true }, 'ended at 65'],
+  ['with all results of a group that has not committed', {}, UNCOMMITTED, 'ended at 20'],
+  ['of that group with a short --wait', { flags: { wait: 1_000 } }, UNCOMMITTED, 'ended at 12'],
+  [
+    'of a group that commits seldom',
+    { plan: { name: '', faults: [], commitsSeldom: true } },
+    UNCOMMITTED,
+    'ended at 65',
+  ],
+  ['whose last results may come with its first commit', { history: SOME }, UNCOMMITTED, 'ended at 65'],
   ['with fewer results than inputs', { history: SOME }, {}, 'ended at 12'],
   ['with a count of all inputs', { history: historyOf([], ['3']) }, {}, 'ended at 3'],
   ['with a count that lacks an input', { history: historyOf([], ['2']) }, {}, 'ended at 12'],
   ['without a result or a commit', { history: NONE }, { hasCommitted: false }, 'ended at 35'],
   ['during a rebalance', {}, { isJoining: true }, 'ended at 20'],
   ['with the results of the first', { plan: { name: '', faults: [], first: runOf(ALL) } }, {}, 'ended at 1'],
-  ['whose command does not end', { hasSent: false }, {}, 'late at 300'],
-])('a calm run %s', (_, moment, standing, expected) => {
-  expect(endOf({ baseline: undefined, ...moment }, standing)).toBe(expected);
+  ['whose command does not end', { hasSent: false }, {}, 'out of time at 300'],
+])('a calm run %s', (_, state, appState, expected) => {
+  expect(endOf({ baseline: undefined, ...state }, appState)).toBe(expected);
 });
 
 test.each<Case>([
@@ -84,7 +92,12 @@ test.each<Case>([
   ['that lacks results of committed input', { history: SOME }, {}, 'ended at 20'],
   ['that lacks results, with a longer --wait', { history: SOME, flags: { wait: 90_000 } }, {}, 'ended at 90'],
   ['that lacks results after a long outage of a dependency', { history: SOME, plan: OUTAGE }, {}, 'ended at 40'],
-  ['that lacks results in a replay', { history: SOME, plan: REPLAY }, {}, 'ended at 5'],
+  [
+    'with a wrong total of a service that never commits',
+    { history: historyOf([], ['4']), baseline: { ...baselineWith(historyOf([], ['3'])), hasCommitted: false } },
+    { hasCommitted: false },
+    'ended at 20',
+  ],
   [
     'that lacks results of a timer',
     { history: SOME, baseline: baselineWith({ ...ALL, workMs: 24_000 }) },
@@ -112,7 +125,6 @@ test.each<Case>([
     'stuck at 70',
   ],
   ['that lacks results of uncommitted input', { history: SOME }, { hasCommitted: false }, 'stuck at 70'],
-  ['that stands still in a replay', { history: SOME, plan: REPLAY }, { hasCommitted: false }, 'stuck at 19'],
   ['that has gone on in another partition', { history: goneOn(-2, -1) }, { hasCommitted: false }, 'stuck at 20'],
   ['that has finished another partition before', { history: goneOn(-1, -2) }, { hasCommitted: false }, 'stuck at 70'],
   [
@@ -123,7 +135,7 @@ test.each<Case>([
   ],
   ['that lacks results in an open transaction', { history: SOME }, { hasOpenTransaction: true }, 'stuck at 70'],
   ['whose command waits for lost results', { history: SOME, hasSent: false }, {}, 'waiting at 20'],
-  ['during a deployment', {}, { isDeploying: true }, 'late at 300'],
-])('a run with faults %s', (_, moment, standing, expected) => {
-  expect(endOf(moment, standing)).toBe(expected);
+  ['during a deployment', {}, { isDeploying: true }, 'out of time at 300'],
+])('a run with faults %s', (_, state, appState, expected) => {
+  expect(endOf(state, appState)).toBe(expected);
 });

@@ -1,4 +1,4 @@
-/** Decides when a run is over. */
+/** Decides when a run is over. The same rule holds in the search and in its replays. */
 import { haveSameItems } from '../history/columns.ts';
 import { differences, isRight } from './comparing.ts';
 import { RESULTS, type Application, type History } from '../history/history.ts';
@@ -12,7 +12,7 @@ import { showsLastInput } from './totals.ts';
 const TIMER_MARGIN_MS = 2_000;
 
 /** What the application has done with the topics that it reads. */
-export interface Standing extends Pick<Application, 'reads' | 'writes' | 'hasFetched' | 'hasCommitted'> {
+export interface AppState extends Pick<Application, 'reads' | 'writes' | 'hasFetched' | 'hasCommitted'> {
   /** Undefined while it runs. */
   readonly exitCode: number | undefined;
   readonly isDeploying: boolean;
@@ -23,7 +23,7 @@ export interface Standing extends Pick<Application, 'reads' | 'writes' | 'hasFet
 }
 
 /** A run at one moment. */
-export interface Moment {
+export interface RunState {
   readonly nowMs: number;
   /** The end of the hunt's time. */
   readonly untilMs: number;
@@ -45,44 +45,44 @@ export interface Moment {
   /** Whether a calm run is useless without a result of the application. */
   readonly needsResults: boolean;
   /** Undefined without `--app`. */
-  readonly app: Standing | undefined;
+  readonly app: AppState | undefined;
 }
 
-const resumedMs = ({ launchedMs, outageEndMs }: Moment): number => Math.max(launchedMs, outageEndMs);
+const resumedMs = ({ launchedMs, outageEndMs }: RunState): number => Math.max(launchedMs, outageEndMs);
 
 const hasBadInput = ({ faults }: Plan): boolean => faults.some(({ isBadInput }) => isBadInput);
 
 /** Whether a run takes much longer than a calm one. */
-export const isOverdue = (moment: Moment): boolean =>
-  moment.baseline !== undefined &&
-  moment.app?.isDeploying !== true &&
-  moment.nowMs - resumedMs(moment) > 2 * moment.baseline.second.durationMs + QUIET.committed;
+export const isOverdue = (state: RunState): boolean =>
+  state.baseline !== undefined &&
+  state.app?.isDeploying !== true &&
+  state.nowMs - resumedMs(state) > 2 * state.baseline.second.durationMs + QUIET.committed;
 
 /** Undefined while the run goes on. */
-export function endingOf(moment: Moment): Ending | undefined {
-  const { nowMs, untilMs, flags, plan, baseline, history, hasSent, app } = moment;
-  if (hasSent && (app === undefined || hasFinished(moment, app))) return 'ended';
-  if (nowMs >= untilMs) return 'late';
-  const idleMs = nowMs - Math.max(resumedMs(moment), progressMsOf(history));
-  if (hasSent && idleMs > stopMs(moment)) return 'stuck';
+export function endingOf(state: RunState): Ending | undefined {
+  const { nowMs, untilMs, flags, plan, baseline, history, hasSent, app } = state;
+  if (hasSent && (app === undefined || hasFinished(state, app))) return 'ended';
+  if (nowMs >= untilMs) return 'out of time';
+  const idleMs = nowMs - Math.max(resumedMs(state), progressMsOf(history));
+  if (hasSent && idleMs > stopMs(state)) return 'stuck';
   if (baseline === undefined) return hasSent && idleMs > 2 * Math.max(QUIET.stuck, flags.wait) ? 'ended' : undefined;
-  if (!isOverdue(moment)) return undefined;
-  if (idleMs > (plan.tampered === undefined ? stuckMs(moment, baseline) : settledMs(baseline))) return 'stuck';
-  return waitsForLostResults(moment) ? 'waiting' : undefined;
+  if (!isOverdue(state)) return undefined;
+  if (idleMs > (plan.tampered === undefined ? stuckMs(state, baseline) : settledMs(baseline))) return 'stuck';
+  return waitsForLostResults(state) ? 'waiting' : undefined;
 }
 
 /** A standstill must outlast the timeouts of sessions, transactions and requests, unless the events show that none of them is running. */
-function stuckMs(moment: Moment, baseline: Baseline): number {
-  const { plan, history, hasSent, app } = moment;
-  const waitMs = lateMs(moment, baseline);
+function stuckMs(state: RunState, baseline: Baseline): number {
+  const { history, hasSent, app } = state;
+  const waitMs = lateMs(state, baseline);
   const isIdle = hasSent && app !== undefined && !app.isJoining && !app.hasOpenTransaction;
   const lacksOnlyCommit = isIdle && app.hasFetched && baseline.hasCommitted && !app.hasCommitted;
-  if (lacksOnlyCommit && hasGoneOn(history, moment.outageEndMs)) return waitMs;
-  return isIdle && plan.isReplay ? waitMs + QUIET.partial : Math.max(QUIET.stuck, waitMs + QUIET.unsure);
+  if (lacksOnlyCommit && hasGoneOn(history, state.outageEndMs)) return waitMs;
+  return Math.max(QUIET.stuck, waitMs + QUIET.unsure);
 }
 
 /** To stop at a bad record is no failure, so it is not worth a long wait. Infinity for other runs. */
-function stopMs({ flags, plan, baseline, app }: Moment): number {
+function stopMs({ flags, plan, baseline, app }: RunState): number {
   if (baseline === undefined || app === undefined || flags.failOnStop) return Infinity;
   if (!hasBadInput(plan)) return Infinity;
   // Error handlers repeat a record for some seconds before they skip it.
@@ -92,20 +92,20 @@ function stopMs({ flags, plan, baseline, app }: Moment): number {
 }
 
 /** Whether the application has nothing left to do. */
-function hasFinished(moment: Moment, app: Standing): boolean {
-  const { nowMs, plan, baseline, history } = moment;
+function hasFinished(state: RunState, app: AppState): boolean {
+  const { nowMs, plan, baseline, history } = state;
   // The consumer of a control may ask for the withheld record again and again.
-  const unrestMs = plan.tampered === undefined ? history.unrestMs : -Infinity;
-  const quietMs = nowMs - Math.max(history.progressMs, unrestMs, resumedMs(moment));
-  if (quietMs < QUIET.complete || app.isDeploying || moment.hasUnreadResults) return false;
-  if (baseline === undefined) return quietMs > calmQuietMs(moment, app);
-  if (plan.tampered === undefined) return quietMs > faultQuietMs(moment, app, baseline);
+  const busyMs = plan.tampered === undefined ? history.busyMs : -Infinity;
+  const quietMs = nowMs - Math.max(history.progressMs, busyMs, resumedMs(state));
+  if (quietMs < QUIET.complete || app.isDeploying || state.hasUnreadResults) return false;
+  if (baseline === undefined) return quietMs > calmQuietMs(state, app);
+  if (plan.tampered === undefined) return quietMs > faultQuietMs(state, app, baseline);
   return quietMs > (app.hasFetched ? baseline.pauseMs + TIMER_MARGIN_MS : settledMs(baseline));
 }
 
-function waitsForLostResults(moment: Moment): boolean {
-  const { baseline, app, history } = moment;
-  if (baseline === undefined || app === undefined || !hasFinished(moment, app)) return false;
+function waitsForLostResults(state: RunState): boolean {
+  const { baseline, app, history } = state;
+  if (baseline === undefined || app === undefined || !hasFinished(state, app)) return false;
   const lacking = differences(baseline.expected, history).filter(({ missing }) => missing.length > 0);
   // The lines of `--results` are read only after the command.
   const ofKafka = lacking.filter(({ topic }) => topic.name !== RESULTS);
@@ -116,18 +116,34 @@ function waitsForLostResults(moment: Moment): boolean {
 const settledMs = ({ pauseMs }: Baseline): number => Math.max(QUIET.committed, pauseMs + TIMER_MARGIN_MS);
 
 /** After this time, a missing result counts as lost. */
-function lateMs({ flags, plan }: Moment, baseline: Baseline): number {
+function lateMs({ flags, plan }: RunState, baseline: Baseline): number {
   const { history, startMs } = baseline.second;
   // A restart also restarts the timers of the application. None is longer than the time until the last result of a calm run.
   const timerMs = baseline.pauseMs > TIMER_MARGIN_MS ? history.workMs - startMs + TIMER_MARGIN_MS : 0;
   const backoffsMs = plan.faults.map(({ backoffMs = 0 }) => backoffMs);
-  return Math.max(settledMs(baseline), timerMs, plan.isReplay ? 0 : Math.max(flags.wait, ...backoffsMs));
+  return Math.max(settledMs(baseline), timerMs, flags.wait, ...backoffsMs);
 }
 
-function calmQuietMs({ flags, history, plan: { first }, needsResults }: Moment, app: Standing): number {
+/** Whether some input may still lack its result. */
+function mayLackResults(history: History, app: AppState): boolean {
+  const { inputs, results } = amountsIn(history, app);
+  return results < inputs && !showsLastInput(history, app);
+}
+
+/** How long the first calm run waits for a commit, whose time the faults need. Undefined if it waits for none. */
+export function commitWaitMs({ flags, plan, baseline, history, app }: RunState): number | undefined {
+  if (baseline !== undefined || plan.first !== undefined || !app?.canCommit || app.hasCommitted) return undefined;
+  if (history.commits.length > 0) return standstillIn(history, app) && QUIET.commit;
+  // Some applications never commit. Others write their last results only with a commit.
+  return Math.max(flags.wait, plan.commitsSeldom || mayLackResults(history, app) ? QUIET.commit : QUIET.partial);
+}
+
+function calmQuietMs(state: RunState, app: AppState): number {
+  const { flags, history, needsResults } = state;
+  const { first } = state.plan;
   const { hasCommitted, exitCode } = app;
   if (app.isJoining || app.hasOpenTransaction || !app.hasFetched) return QUIET.unsure;
-  const { stored, lines, commits } = history;
+  const { stored, lines } = history;
   const { inputs, results } = amountsIn(history, app);
   if (first !== undefined) {
     const contents = [history, first.history].map((each) =>
@@ -137,18 +153,19 @@ function calmQuietMs({ flags, history, plan: { first }, needsResults }: Moment, 
     const pauseMs = first.history.workMs - first.commandEndMs + TIMER_MARGIN_MS;
     const hasAsMany = first.history.stored.length === stored.length && first.history.lines.length === lines.length;
     if (results > 0 && hasAsMany) return Math.max(pauseMs, QUIET.calm);
-  } else if (app.canCommit && !hasCommitted && (commits.length === 0 || standstillIn(history, app) !== undefined))
-    return QUIET.commit;
+  }
+  const forCommitMs = commitWaitMs(state);
+  if (forCommitMs !== undefined) return forCommitMs;
   if (results === 0 && needsResults && stored.length > 0) return Math.max(flags.wait, QUIET.empty);
-  if (results > 0 && results < inputs && !showsLastInput(history, app))
+  if (results > 0 && mayLackResults(history, app))
     return hasCommitted || !first?.application.hasCommitted ? QUIET.partial : QUIET.commit;
   const isDone = inputs > 0 ? hasCommitted : stored.length === 0 || exitCode === 0;
   return isDone ? QUIET.calm : QUIET.timers;
 }
 
 /** Infinity while the application still has work. */
-function faultQuietMs(moment: Moment, app: Standing, baseline: Baseline): number {
-  const { plan, history } = moment;
+function faultQuietMs(state: RunState, app: AppState, baseline: Baseline): number {
+  const { plan, history } = state;
   const hasBadRecord = hasBadInput(plan);
   const { exitCode, hasCommitted } = app;
   const hasFetched = exitCode === undefined ? app.hasFetched : exitCode === 0 && baseline.second.application.hasExited;
@@ -162,7 +179,7 @@ function faultQuietMs(moment: Moment, app: Standing, baseline: Baseline): number
   ) {
     if (!isIdle) return QUIET.unsure;
     // The commit that a fault waits for can come after the last result.
-    return moment.awaitsCommit && lacksCommit
+    return state.awaitsCommit && lacksCommit
       ? Math.max(QUIET.timers, (baseline.commitMs ?? 0) + TIMER_MARGIN_MS)
       : QUIET.complete;
   }
@@ -170,5 +187,5 @@ function faultQuietMs(moment: Moment, app: Standing, baseline: Baseline): number
   if (!isIdle || app.hasOpenTransaction || (lacksCommit && !hasSkipped)) return Infinity;
   const hasOutage = plan.faults.some(({ kind }) => kind === 'outage');
   const isSure = (hasCommitted || hasSkipped) && !hasOutage && history.aborted.length === 0;
-  return Math.max(lateMs(moment, baseline), isSure ? 0 : QUIET.unsure);
+  return Math.max(lateMs(state, baseline), isSure ? 0 : QUIET.unsure);
 }

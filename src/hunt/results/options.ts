@@ -37,8 +37,8 @@ export interface HuntOptions extends HuntFlags {
   readonly dependencies: readonly Dependency[];
   /** The ids of the scenarios that `only` names. */
   readonly scenarioIds?: readonly string[];
-  /** The command line that tries the saved faults. */
-  readonly replay: string;
+  /** The command line that tries the faults of this file. Without a file, it searches. */
+  readonly commandLine: (faultsFile?: string) => string;
 }
 
 /** What the steps of one hunt share. */

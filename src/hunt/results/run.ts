@@ -13,8 +13,8 @@ export interface Plan {
   readonly turbulenceSeed?: number;
   /** The faults whose pace of input a calm run imitates. */
   readonly pacedFor?: readonly Fault[];
-  /** Whether an earlier run has shown that the missing results do not come late. */
-  readonly isReplay?: boolean;
+  /** For the first calm run: whether the application is known to commit, although seldom. */
+  readonly commitsSeldom?: boolean;
   /** For a control. */
   readonly tampered?: Tampered;
   /** For the second calm run, which can end when it has as many results as the first. */
@@ -24,10 +24,18 @@ export interface Plan {
 }
 
 /**
- * `waiting`: the command still waited when the application had finished. `late`: the time of the hunt was over. `deaf`: the
+ * `waiting`: the command still waited when the application had finished. `out of time`: the time of the hunt was over. `never fetched`: the
  * application has not asked for the records of `--input`. `survived`: its connections have outlived its process.
  */
-export type Ending = 'ended' | 'waiting' | 'stuck' | 'late' | 'unreadable' | 'crashed' | 'deaf' | 'survived';
+export type Ending =
+  | 'ended'
+  | 'waiting'
+  | 'stuck'
+  | 'out of time'
+  | 'unreadable'
+  | 'crashed'
+  | 'never fetched'
+  | 'survived';
 
 /** All that the hunt knows of a run that is over. */
 export interface Run extends Observed {
@@ -40,7 +48,7 @@ export interface Run extends Observed {
   readonly instances: readonly Life[];
   /** That of the command, unless the hunt has ended it. Without a command, 0 when the input is sent. */
   readonly exitCode: number | undefined;
-  readonly commandLines: readonly string[];
+  readonly command: Life | undefined;
   readonly findings: readonly Finding[];
   /** Whether a client has sent any request. */
   readonly hasClient: boolean;

@@ -1,7 +1,7 @@
 /** Finds out whether an application stands still, and at which record. */
 import { occurrences } from '../../base/index.ts';
 import { placeKey } from '../../observing/index.ts';
-import type { Application, History, Move, StoredRecord } from '../history/history.ts';
+import type { Application, History, FetchedRange, StoredRecord } from '../history/history.ts';
 
 /** A restart or a rebalance delivers records once or twice more. */
 const REPEATS_OF_LOOP = 3;
@@ -59,7 +59,7 @@ function isLooping(history: History): boolean {
 /** Whether the application has committed records that it got after `sinceMs`, and after a record that is still uncommitted. */
 export function hasGoneOn({ deliveries, commits }: History, sinceMs: number): boolean {
   const ends = new Map(commits.map((each) => [placeKey(each), each]));
-  const isOpen = (delivery: Move): boolean => (ends.get(placeKey(delivery))?.offset ?? 0) < delivery.to;
+  const isOpen = (delivery: FetchedRange): boolean => (ends.get(placeKey(delivery))?.offset ?? 0) < delivery.to;
   const open = deliveries.filter(isOpen);
   // A record that comes again is still being tried.
   const openMs = Math.max(...[...Map.groupBy(open, placeKey).values()].map((each) => latestAttempt(each).atMs));
@@ -67,8 +67,8 @@ export function hasGoneOn({ deliveries, commits }: History, sinceMs: number): bo
 }
 
 /** Of the uncommitted deliveries of a partition, the last one that has records of the first. */
-const latestAttempt = (moves: readonly Move[]): Move =>
-  moves.findLast(({ from }) => from < (moves[0] as Move).to) as Move;
+const latestAttempt = (moves: readonly FetchedRange[]): FetchedRange =>
+  moves.findLast(({ from }) => from < (moves[0] as FetchedRange).to) as FetchedRange;
 
 /** The time of the last progress. The results that a loop writes again are no progress. */
 export const progressMsOf = (history: History): number =>

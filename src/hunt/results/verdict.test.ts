@@ -13,7 +13,7 @@ test.each<[string, string, Partial<Run>, Partial<HuntFlags>, string]>([
   ['fails for a missing result', 'a,c', {}, {}, 'lost: 1 of 3 records of bills is lost'],
   ['passes a duplicate', 'a,b,b,c', {}, {}, 'clean'],
   ['fails for a duplicate on request', 'a,b,b,c', {}, { failOnDuplicates: true }, 'duplicated: bills has 1 duplicate'],
-  ['does not compare after the end of the time', 'a', { ending: 'late' }, {}, 'uncompared: the time is over'],
+  ['does not compare after the end of the time', 'a', { ending: 'out of time' }, {}, 'uncompared: the time is over'],
   ['does not compare without results', 'a', { resultsFailure: 'no table' }, {}, 'uncompared: no table'],
   ['passes a service that kept its last results until its stop', 'a,b,c', { ending: 'stuck' }, {}, 'clean'],
   [
@@ -22,6 +22,13 @@ test.each<[string, string, Partial<Run>, Partial<HuntFlags>, string]>([
     { ending: 'stuck' },
     {},
     'failure: the application did not finish its input, with 2 of 3 records of bills missing',
+  ],
+  [
+    'does not call a wrong result of a stuck service missing',
+    'a,b,d',
+    { ending: 'stuck' },
+    {},
+    'failure: the application did not finish its input, with 1 of 3 records of bills wrong or missing',
   ],
   [
     'fails for a value that no calm run has',

@@ -13,11 +13,14 @@ import { Sources } from '../history/sources.ts';
 export type Problem = { readonly headline: string } & (
   | { readonly kind: 'lost'; readonly record: Written; readonly isExact: boolean; readonly stray: Written | undefined }
   | { readonly kind: 'changed'; readonly actual: StoredRecord; readonly change: Change | undefined }
-  | { readonly kind: 'stopped'; readonly missing: Written | undefined }
   | { readonly kind: 'duplicated'; readonly record: Written | undefined }
   | ({ readonly kind: 'reordered' } & Reordering)
   | { readonly kind: 'finding'; readonly finding: Finding }
-  | { readonly kind: 'failure'; readonly missing: Written | undefined }
+  | {
+      readonly kind: 'stopped' | 'failure';
+      readonly missing?: Written | undefined;
+      readonly change?: Change | undefined;
+    }
 );
 
 /** One fault can show as a missing row in one run, and as a wrong one in the next. */
@@ -30,33 +33,40 @@ export interface Verdict {
   readonly duplicates: number;
   /** What the application has done that is no failure, but may not be intended. */
   readonly note?: string;
-  /** Why the records say nothing. */
+  /** Why the results were not compared. */
   readonly uncompared?: string | undefined;
 }
 
+/** A command that merely fails says less than a run that shows what has happened to a record. */
+export const isOnlyCommandFailure = ({ problem, run }: Verdict): boolean =>
+  problem?.kind === 'failure' && run.exitCode !== 0;
+
+/** A run has failed if its verdict has a problem. The same rule holds in the search and in its replays. */
 export function judge(run: Run, baseline: Baseline, flags: HuntFlags): Verdict {
   const { ending, exitCode, history } = run;
-  if (ending === 'late') return { run, duplicates: 0, uncompared: 'the time is over' };
+  if (ending === 'out of time') return { run, duplicates: 0, uncompared: 'the time is over' };
   if (ending === 'unreadable') return { run, duplicates: 0, uncompared: 'a partition could not be read' };
-  if (ending === 'survived') return { run, duplicates: 0, uncompared: 'the service has outlived its process' };
-  if (ending === 'deaf') return { run, duplicates: 0, uncompared: 'the application did not begin to fetch' };
+  if (ending === 'survived')
+    return { run, duplicates: 0, uncompared: 'the service kept running after its launcher had ended' };
+  if (ending === 'never fetched') return { run, duplicates: 0, uncompared: 'the application did not begin to fetch' };
   if (run.resultsFailure !== undefined) return { run, duplicates: 0, uncompared: run.resultsFailure };
   if (run.missed !== undefined && run.faults.length === 0) return { run, duplicates: 0, uncompared: run.missed };
   const badRecords = run.faults.filter(({ isBadInput }) => isBadInput).length;
   const plain = differences(baseline.expected, history);
   const all = plain.map((each) => (badRecords > 0 ? withoutBadRecords(each, history, badRecords) : each));
   const lacking = all.find(({ missing }) => missing.length > 0);
+  const example = { missing: lacking?.missing[0], change: lacking && changesOf(lacking, history)[0] };
   if (badRecords > 0 && ending === 'stuck' && plain.some(({ missing }) => missing.length > 0)) {
     // Totals grow too high if the application repeats the records before the bad one.
-    const isAbsent = lacking !== undefined && changesOf(lacking, history).length === 0;
+    const isAbsent = lacking !== undefined && example.change === undefined;
     const record = run.faults.some(({ rule }) => 'tombstone' in rule) ? 'the tombstone' : 'the bad record';
     const headline = `the application stops at ${record}, with ${isAbsent ? missingOf(lacking) : 'wrong results'}`;
     return flags.failOnStop
-      ? { run, duplicates: 0, problem: { kind: 'stopped', headline, missing: lacking?.missing[0] } }
+      ? { run, duplicates: 0, problem: { kind: 'stopped', headline, ...example } }
       : { run, duplicates: 0, note: `${headline}. That can be intended; --fail-on-stop makes it a failure` };
   }
-  const parked = ending === 'ended' ? parkedIn(all, run, baseline) : undefined;
-  if (parked !== undefined) return { run, duplicates: 0, note: parked };
+  const deadLetters = ending === 'ended' ? deadLettersIn(all, run, baseline) : undefined;
+  if (deadLetters !== undefined) return { run, duplicates: 0, note: deadLetters };
   const duplicates = all.reduce((sum, { duplicated }) => sum + duplicated, 0);
   const problem =
     lossIn(all, run, baseline) ??
@@ -78,10 +88,11 @@ export function judge(run: Run, baseline: Baseline, flags: HuntFlags): Verdict {
   const mayFail = ending === 'ended' && run.faults.some(excuses);
   return mayFail
     ? { run, duplicates, uncompared: failure }
-    : { run, duplicates, problem: { kind: 'failure', headline: failure, missing: lacking?.missing[0] } };
+    : { run, duplicates, problem: { kind: 'failure', headline: failure, ...example } };
 }
 
-const missingOf = ({ missing, topic }: Difference): string => `${missing.length} of ${amountOf(topic)} missing`;
+const missingOf = ({ missing, unexpected, topic }: Difference): string =>
+  `${missing.length} of ${amountOf(topic)} ${unexpected.length > 0 ? 'wrong or missing' : 'missing'}`;
 
 /** An application may store, report, count or measure a bad record, and the offsets behind it are higher by one. */
 function withoutBadRecords(difference: Difference, history: History, count: number): Difference {
@@ -97,7 +108,11 @@ function withoutBadRecords(difference: Difference, history: History, count: numb
 }
 
 /** An input that the application has copied to a topic for dead letters is not lost. */
-function parkedIn(all: readonly Difference[], { history }: Run, { expected, second }: Baseline): string | undefined {
+function deadLettersIn(
+  all: readonly Difference[],
+  { history }: Run,
+  { expected, second }: Baseline,
+): string | undefined {
   const most = Math.max(0, ...all.map(({ missing }) => missing.length));
   const known = new Set([...expected.topics.map(({ name }) => name), ...expected.varying]);
   const fetched = new Set(history.deliveries.map(({ topic }) => topic.name));
@@ -153,14 +168,14 @@ function lossIn(all: readonly Difference[], run: Run, baseline: Baseline): Probl
   }
   const [stray] = unexpected;
   const headline = `${subject} ${stray === undefined ? 'lost' : 'wrong or missing'}`;
-  const offered = topic.sameness === 'records' ? first : unstoredOffer(run.history, difference);
-  return { kind: 'lost', headline, record: offered ?? first, isExact: offered !== undefined, stray };
+  const sent = topic.sameness === 'records' ? first : unstoredRecord(run.history, difference);
+  return { kind: 'lost', headline, record: sent ?? first, isExact: sent !== undefined, stray };
 }
 
-function unstoredOffer({ offers, stored }: History, { topic, missing }: Difference): Written | undefined {
+function unstoredRecord({ sends, stored }: History, { topic, missing }: Difference): Written | undefined {
   const ids = new Set(stored.map(idOf));
   const keys = new Set(missing.map(({ key }) => key));
-  return [...offers.values()].find(
+  return [...sends.values()].find(
     ({ record }) =>
       record.topicName === topic.name &&
       !ids.has(idOf(record)) &&

@@ -19,13 +19,16 @@ export const named = ({ topicName, key, value }: Written, length = SHOWN_CHARACT
     ? `the text ${quoted(value, length)}`
     : `${key === null ? '' : `key ${quoted(Buffer.from(key, 'latin1'), length)}, `}${value === null ? 'no value' : `value ${quoted(value, length)}`}`;
 
-export const outputOf = (who: string, lines: readonly string[]): string[] =>
+const outputOf = (who: string, lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : [`${who} printed at the end:`, ...lines.map((line) => `  | ${line}`)];
 
+export const commandOutputOf = ({ command }: Run): string[] =>
+  outputOf('The command', lastLinesOf(command ? [command] : []));
+
 /** What can explain a run that gave no verdict. */
-export const evidenceOf = ({ commandLines, instances, findings }: Run): string[] => [
-  ...outputOf('The command', commandLines),
-  ...outputOf('The application', lastLinesOf(instances)),
-  ...(findings.length === 0 ? [] : ['The brokers have noticed:']),
-  ...findings.flatMap((finding) => describeFinding(finding).split('\n')),
+export const evidenceOf = (run: Run): string[] => [
+  ...commandOutputOf(run),
+  ...outputOf('The application', lastLinesOf(run.instances)),
+  ...(run.findings.length === 0 ? [] : ['The brokers have noticed:']),
+  ...run.findings.flatMap((finding) => describeFinding(finding).split('\n')),
 ];

@@ -50,7 +50,7 @@ export async function controlLoss(session: Session, baseline: Baseline): Promise
   for (const hidden of candidates) {
     const run = await runWith(hidden, session, baseline);
     const record = titleOf(hidden);
-    if (run.ending === 'late') return TOO_LATE;
+    if (run.ending === 'out of time') return TOO_LATE;
     const sign = signIn(
       run,
       differences(baseline.expected, run.history).find(({ missing }) => missing.length > 0),
@@ -89,7 +89,7 @@ export async function controlValue(session: Session, baseline: Baseline): Promis
   let reason = results.some(hasValues) ? undefined : 'no value of the results is the same in all calm runs';
   for (const { what, value } of changedValues(target.record, readRecords(second.history))) {
     const run = await runWith({ ...target, value }, session, baseline);
-    if (run.ending === 'late') return TOO_LATE;
+    if (run.ending === 'out of time') return TOO_LATE;
     const change = `${what} in ${titleOf(target)}`;
     if (!run.hasTampered || run.resultsFailure !== undefined) {
       lines.push(`Not compared: the control with ${change}: ${run.resultsFailure ?? 'no consumer asked for it'}.`);

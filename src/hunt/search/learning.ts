@@ -12,6 +12,7 @@ import {
 import { RESULTS } from '../history/history.ts';
 import type { Session } from '../results/options.ts';
 import { watchOwnBrokers } from '../service/own-brokers.ts';
+import { QUIET } from '../service/pauses.ts';
 import { found, inconclusive, type Result } from '../report/result.ts';
 import type { Baseline, Plan, Run } from '../results/run.ts';
 import { describeProblem } from '../report/finding.ts';
@@ -26,13 +27,25 @@ const HINT_MS = 10_000;
 const START_MARGIN_MS = 3_000;
 const CALM: Plan = { name: 'calm', faults: [] };
 
+/** Most clients commit when they close. Then the timer of their commits is probably longer than the run has waited. */
+function commitsOnlyAtStop({ input, history, startMs, durationMs }: Run): boolean {
+  const endMs = startMs + durationMs;
+  const firstCommitMs = history.commits[0]?.request.arrivedMs ?? -Infinity;
+  return input.length > 0 && firstCommitMs > endMs && endMs - history.workMs < QUIET.commit;
+}
+
 /**
  * Resolves to the result of the hunt if the calm runs leave nothing to search for. A second run shows which values vary. If none
  * looks as if it could, that run waits until a run with faults differs from the first.
  */
 export async function learn(session: Session): Promise<Baseline | Result> {
   const { words, results, reset } = session.options;
-  const first = await calmRun(session, 'calm run', CALM);
+  let first = await calmRun(session, 'calm run', CALM);
+  if (!('outcome' in first) && commitsOnlyAtStop(first))
+    first = await calmRun(session, 'calm run again, because the application committed only when it was stopped', {
+      ...CALM,
+      commitsSeldom: true,
+    });
   if ('outcome' in first) return first;
   const isRepeatable = words.length === 0 && (results === undefined || reset !== undefined);
   if (!isRepeatable || mayVary(first.history, first.application)) return learnAgain(session, first);
@@ -84,6 +97,8 @@ function announced({ options, say }: Session, baseline: Baseline, known?: Baseli
 async function calmRun({ options, endMs, say }: Session, label: string, plan: Plan): Promise<Run | Result> {
   say(label);
   const trial = new Trial(options, plan, undefined, () => endMs);
+  trial.onCommitWait = (limitMs) =>
+    say(`the application has not committed all its input. The hunt waits up to ${limitMs / 1_000} s for a commit`);
   const hint = systemClock.after(HINT_MS, () => {
     const { awaited } = trial;
     if (plan.first !== undefined || awaited === undefined) return;
@@ -106,6 +121,7 @@ async function calmRun({ options, endMs, say }: Session, label: string, plan: Pl
   return found(problem.headline, [
     ...describeProblem(problem, run, baselineOf(run, run, 0)),
     '',
-    'This needs no fault.',
+    'This needs no fault. To repeat it:',
+    `  ${options.commandLine()}`,
   ]);
 }

@@ -8,8 +8,8 @@ import { GIVEN, Tally } from '../report/tally.ts';
 import { baselineOf, comparedOf, comparesResults } from '../results/baseline.ts';
 import type { Session } from '../results/options.ts';
 import type { Baseline, Plan, Run } from '../results/run.ts';
-import { isOfValues, judge, type Verdict } from '../results/verdict.ts';
-import { outputOf } from '../results/wording.ts';
+import { isOfValues, isOnlyCommandFailure, judge, type Verdict } from '../results/verdict.ts';
+import { commandOutputOf } from '../results/wording.ts';
 import { QUIET } from '../service/pauses.ts';
 import { controlLoss, controlValue, withoutFalseSerials, type Control } from './control.ts';
 import { learnAgain } from './learning.ts';
@@ -52,7 +52,7 @@ export async function tryPlan(
   const { problem, uncompared, note, duplicates } = verdict;
   const clean = note ?? `nothing lost${duplicates > 0 ? `, ${counted(duplicates, 'duplicate')}` : ''}`;
   const outcome = problem?.headline ?? (uncompared === undefined ? clean : `not compared, because ${uncompared}`);
-  const isCancelled = run.ending === 'late' && now() < session.endMs;
+  const isCancelled = run.ending === 'out of time' && now() < session.endMs;
   if (!isCancelled)
     session.say(`${label}${plan.pacedFor ? '' : ` (${counted(run.faults.length, 'fault')})`}: ${outcome}`);
   return verdict;
@@ -127,7 +127,7 @@ export class Search {
       const suspect = await this.#untilSuspect(limit);
       if (suspect === undefined && limit === Infinity) break;
       if (suspect?.run.ending === 'survived') return survivalOf(suspect.run);
-      if (suspect?.problem?.kind === 'failure' && suspect.run.exitCode !== 0 && this.#runsAtOnce > 1) {
+      if (suspect !== undefined && isOnlyCommandFailure(suspect) && this.#runsAtOnce > 1) {
         this.#session.say('that run is repeated alone, and so are all further ones');
         this.#runsAtOnce = 1;
         this.#postponed.unshift(suspect.run.plan as Numbered);
@@ -142,8 +142,8 @@ export class Search {
     return failure && this.#compareWithCalmRun(failure);
   }
 
-  #isFinal({ problem, run }: Verdict): boolean {
-    return problem !== undefined && (problem.kind !== 'failure' || run.exitCode === 0 || this.#given !== undefined);
+  #isFinal(verdict: Verdict): boolean {
+    return verdict.problem !== undefined && (!isOnlyCommandFailure(verdict) || this.#given !== undefined);
   }
 
   #count(verdict: Verdict): void {
@@ -156,19 +156,19 @@ export class Search {
     let isEnding = false;
     const untilMs = (): number => (isEnding ? 0 : this.#session.endMs);
     const hasOneCalmRun = this.baseline.first === this.baseline.second;
-    const lane = async (): Promise<void> => {
+    const worker = async (): Promise<void> => {
       for (let runs = 0; runs < limit && !isEnding; runs++) {
         const plan = this.#postponed.shift() ?? this.#plans.next().value;
         if (plan === undefined) return;
         const verdict = await tryPlan(this.#session, this.baseline, plan, plan.label, untilMs);
         const { problem, note, run } = verdict;
         const isSuspect = problem !== undefined || run.ending === 'survived' || (hasOneCalmRun && note !== undefined);
-        if (isEnding && (isSuspect || run.ending === 'late')) this.#postponed.push(plan);
+        if (isEnding && (isSuspect || run.ending === 'out of time')) this.#postponed.push(plan);
         else if (isSuspect) [suspect, isEnding] = [verdict, true];
         else this.#count(verdict);
       }
     };
-    await Promise.all(Array.from({ length: this.#runsAtOnce }, lane));
+    await Promise.all(Array.from({ length: this.#runsAtOnce }, worker));
     return suspect;
   }
 
@@ -246,7 +246,7 @@ export class Search {
     return inconclusive(
       `The results vary without any fault: ${(again.problem ?? problem)?.headline}.`,
       'A hunt needs the same number of results in each calm run, and a command that passes each time.',
-      ...outputOf('The command', again.run.commandLines),
+      ...commandOutputOf(again.run),
     );
   }
 }

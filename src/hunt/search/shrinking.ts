@@ -1,6 +1,7 @@
 /** Finds few faults that still cause a problem. */
 import type { Fault } from '../faults/kinds.ts';
-import { isOfValues, type Verdict } from '../results/verdict.ts';
+import type { Shrunk } from '../report/replays.ts';
+import { isOnlyCommandFailure, type Verdict } from '../results/verdict.ts';
 
 /** Timing varies, so faults count as harmless only after this many runs without the problem. */
 const ATTEMPTS = 2;
@@ -14,36 +15,31 @@ export interface Replays {
   hasTimeFor(runs: number, like: Verdict): boolean;
 }
 
-export interface Shrunk {
-  readonly faults: readonly Fault[];
-  /** False if the time was over before each fault was tried. */
-  readonly isSmallest: boolean;
-  /** The replays of exactly these faults, and those among them with the problem. */
-  readonly runs: number;
-  readonly failures: number;
-}
-
 export async function shrink(found: Verdict, replays: Replays): Promise<Shrunk> {
   let verdict = found;
   let faults: readonly Fault[] = found.run.faults;
-  let [runs, failures, isSmallest] = [0, 0, true];
-  const hasProblem = (each: Verdict): boolean =>
-    each.problem?.kind === found.problem?.kind || (isOfValues(each.problem) && isOfValues(found.problem));
+  let isSmallest = true;
+  /** The replays of exactly `faults`. */
+  let verdicts: Verdict[] = [];
 
   /** A run in which the application has not begun to fetch says nothing about the faults. */
   const replayOf = async (some: readonly Fault[]): Promise<Verdict | undefined> => {
     const replay = await replays.run(some);
-    if (replay?.run.ending !== 'deaf') return replay;
+    if (replay?.run.ending !== 'never fetched') return replay;
     return replays.hasTimeFor(1, verdict) ? replayOf(some) : undefined;
   };
 
   const reduceTo = async (fewer: readonly Fault[]): Promise<boolean> => {
-    for (let attempt = 1; attempt <= ATTEMPTS && fewer.length > 0 && fewer.length < faults.length; attempt++) {
+    const attempts: Verdict[] = [];
+    while (attempts.length < ATTEMPTS && fewer.length > 0 && fewer.length < faults.length) {
       const replay = replays.hasTimeFor(1 + RESERVED_RUNS, verdict) ? await replayOf(fewer) : undefined;
       isSmallest &&= replay !== undefined;
       if (replay === undefined) return false;
-      if (!hasProblem(replay)) continue;
-      [verdict, faults, runs, failures] = [replay, replay.run.faults, attempt, 1];
+      attempts.push(replay);
+      if (replay.problem === undefined || (isOnlyCommandFailure(replay) && !isOnlyCommandFailure(found))) continue;
+      verdict = replay;
+      faults = replay.run.faults;
+      verdicts = attempts;
       return true;
     }
     return false;
@@ -54,11 +50,16 @@ export async function shrink(found: Verdict, replays: Replays): Promise<Shrunk> 
     for (let from = 0; from < faults.length && isSmallest;)
       if (!(await reduceTo(faults.toSpliced(from, size)))) from += size;
 
-  while (runs < FINAL_RUNS && replays.hasTimeFor(1, verdict)) {
+  while (verdicts.length < FINAL_RUNS && replays.hasTimeFor(1, verdict)) {
     const replay = await replayOf(faults);
     if (replay === undefined) break;
-    runs++;
-    if (hasProblem(replay)) [verdict, failures] = [replay, failures + 1];
+    verdicts.push(replay);
   }
-  return { faults, isSmallest, runs, failures };
+  return {
+    faults,
+    isSmallest,
+    runs: verdicts.length,
+    failures: verdicts.filter(({ problem }) => problem !== undefined).length,
+    uncompared: verdicts.filter(({ uncompared }) => uncompared !== undefined).length,
+  };
 }

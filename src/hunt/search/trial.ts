@@ -4,13 +4,12 @@ import { stableName, untilMarkersAreWritten } from '../../test-kit/index.ts';
 import { ActiveFaults } from '../faults/active-faults.ts';
 import { REGISTRY } from '../faults/registry-outage.ts';
 import { OpenHistory, RESULTS, type Application, type Caller } from '../history/history.ts';
-import { endingOf, isOverdue, type Moment, type Standing } from '../results/ending.ts';
+import { commitWaitMs, endingOf, isOverdue, type RunState, type AppState } from '../results/ending.ts';
 import type { HuntOptions } from '../results/options.ts';
 import type { Baseline, Ending, Plan, Run } from '../results/run.ts';
 import { prepareInput, type Input } from '../service/input.ts';
 import { OutsideResults, runShell } from '../service/outside-results.ts';
 import { QUIET, TICK_MS } from '../service/pauses.ts';
-import { lastLinesOf } from '../service/program.ts';
 import type { Service } from '../service/service.ts';
 import { Supervisor } from '../service/supervisor.ts';
 import { openSite, type Site } from './site.ts';
@@ -32,6 +31,8 @@ export const runTrial = (...settings: ConstructorParameters<typeof Trial>): Prom
   new Trial(...settings).run();
 
 export class Trial {
+  /** Called once if the run has been idle for some seconds, and only waits for a commit. */
+  onCommitWait: ((limitMs: number) => void) | undefined;
   readonly #options: HuntOptions;
   readonly #plan: Plan;
   readonly #baseline: Baseline | undefined;
@@ -96,7 +97,7 @@ export class Trial {
         faultEvents: [...faults.events],
         instances: this.#app?.service.instances ?? [],
         exitCode,
-        commandLines: lastLinesOf(command === undefined ? [] : [command]),
+        command,
         findings: site.findings.findings,
         resultsFailure: this.#results?.failure?.message,
         input,
@@ -126,7 +127,7 @@ export class Trial {
     const startMs = now();
     const readyMs = app && (await this.#startApplication(site, app, input.length > 0));
     const printedMs = (app?.latest.printedMs ?? now()) - startMs;
-    if (input.length > 0 && readyMs === undefined) this.#ending ??= 'deaf';
+    if (input.length > 0 && readyMs === undefined) this.#ending ??= 'never fetched';
     if (!this.#isOver()) await this.#work(site, input);
     return {
       startMs,
@@ -151,22 +152,31 @@ export class Trial {
       if (workload.failure !== undefined) throw workload.failure;
       site.recorder.read(false);
       await site.decoder.settle();
-      const moment = this.#moment(site, workload);
-      this.#ending ??= endingOf(moment);
+      const state = this.#state(site, workload);
+      this.#ending ??= endingOf(state);
+      this.#announceCommitWait(state);
       // The application gets a calm cluster to finish its work.
-      if (isOverdue(moment)) site.kit.traffic.turbulence?.stop();
+      if (isOverdue(state)) site.kit.traffic.turbulence?.stop();
       // Not during the work, because a reader can lock a database such as SQLite for the service.
-      const idleMs = workload.endMs + (moment.app?.hasCommitted === true ? 0 : QUIET.complete);
+      const idleMs = workload.endMs + (state.app?.hasCommitted === true ? 0 : QUIET.complete);
       if (!this.#isOver() && now() > Math.max(idleMs, (this.#results?.readMs ?? 0) + POLL_MS))
         await this.#results?.read();
     }
+  }
+
+  #announceCommitWait(state: RunState): void {
+    const isIdle = state.hasSent && state.nowMs - this.#history.workMs > QUIET.timers;
+    const limitMs = isIdle && this.onCommitWait ? commitWaitMs(state) : undefined;
+    if (limitMs === undefined) return;
+    this.onCommitWait?.(limitMs);
+    this.onCommitWait = undefined;
   }
 
   #supervisorOf(app: string, site: Site): Supervisor {
     const { application } = this.#baseline?.second ?? {};
     return new Supervisor({ app, kill: this.#options.kill }, site.appVariables, {
       nodes: site.kit.nodes,
-      habits: application && {
+      calm: application && {
         ...application,
         readyMs: application.readyMs ?? 0,
         pauseMs: this.#baseline?.pauseMs ?? 0,
@@ -190,20 +200,20 @@ export class Trial {
     const limitMs = mustFetch ? QUIET.stuck : (this.#baseline?.startWaitMs ?? this.#plan.startWaitMs ?? FIRST_START_MS);
     const { callers, joining } = this.#history;
     const isRunning = (): boolean => app.latest.exitCode !== 0 || this.#app?.replacesEachExit === true;
-    for (let busyMs = startMs; now() - startMs < limitMs && !this.#isOver() && isRunning();) {
+    for (let activeMs = startMs; now() - startMs < limitMs && !this.#isOver() && isRunning();) {
       await sleep(systemClock, TICK_MS);
       if ([...callers.values()].some(({ api }) => api === 'Fetch' || api === 'ShareFetch')) {
         await sleep(systemClock, OTHER_FETCHES_MS);
         return now() - startMs;
       }
-      if (now() >= this.#untilMs()) this.#ending = 'late';
-      if (mustFetch || joining.size > 0 || !kit.traffic.recorder.hasRecorded) busyMs = now();
-      else if (now() - Math.max(busyMs, this.#history.unrestMs) > QUIET.calm) break;
+      if (now() >= this.#untilMs()) this.#ending = 'out of time';
+      if (mustFetch || joining.size > 0 || !kit.traffic.recorder.hasRecorded) activeMs = now();
+      else if (now() - Math.max(activeMs, this.#history.busyMs) > QUIET.calm) break;
     }
     return undefined;
   }
 
-  #moment(site: Site, { exitCode, activeMs, endMs, command }: Workload): Moment {
+  #state(site: Site, { exitCode, activeMs, endMs, command }: Workload): RunState {
     const results = this.#results;
     const hasSent = exitCode !== undefined;
     return {
@@ -219,11 +229,11 @@ export class Trial {
       awaitsCommit: this.#faults.pending.some(({ aimsAtCommit }) => aimsAtCommit),
       hasUnreadResults: results !== undefined && hasSent && results.readMs < endMs,
       needsResults: results === undefined ? command === undefined : results.failure === undefined,
-      app: this.#app && this.#standingOf(site, this.#app.service),
+      app: this.#app && this.#appStateOf(site, this.#app.service),
     };
   }
 
-  #standingOf(site: Site, app: Service): Standing {
+  #appStateOf(site: Site, app: Service): AppState {
     const { recorder } = site;
     const { reads, writes } = this.#baseline?.second.application ?? this.#observedApplication(site);
     return {

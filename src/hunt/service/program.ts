@@ -3,11 +3,13 @@ import { systemClock, within } from '../../base/index.ts';
 import { UserCommand } from '../../start/process/index.ts';
 import type { Event } from '../history/history.ts';
 
-const KEPT_LINES = 5_000;
+const KEPT_LINES = 20_000;
 const SHOWN_LINES = 15;
-const SHOWN_CHARACTERS = 500;
-/** The frames of a stack trace would push its message out of sight. The shell prints `Terminated` after SIGTERM. */
-const NOISE = /^\s*$|^\s+at \S|^Terminated(: 15)?$/;
+const KEPT_CHARACTERS = 1_000;
+/** The shell prints `Terminated` after SIGTERM. */
+const NOISE = /^\s*$|^Terminated(: 15)?$/;
+/** Among the last lines, these would push the message of an error out of sight. */
+const STACK_FRAME = /^\s+at \S/;
 /** The time between SIGTERM and SIGKILL at the end of a run. */
 const STOP_MS = 5_000;
 
@@ -22,11 +24,14 @@ export interface Life {
   readonly frozen?: { readonly fromMs: number; readonly toMs: number };
   /** Its last lines, without empty ones. */
   readonly output: readonly Event[];
+  /** The time of the last line that was discarded to save memory. */
+  readonly discardedMs?: number | undefined;
 }
 
 export const lastLinesOf = (lives: readonly Life[]): string[] =>
   lives
     .flatMap(({ output }) => output.map(({ text }) => text))
+    .filter((text) => !STACK_FRAME.test(text))
     .filter((text, at, all) => text !== all[at - 1])
     .slice(-SHOWN_LINES);
 
@@ -34,6 +39,7 @@ export class Program implements Life {
   readonly startMs = systemClock.elapsed();
   endMs = Infinity;
   exitCode: number | undefined;
+  discardedMs: number | undefined;
   readonly frozen = { fromMs: Infinity, toMs: Infinity };
   readonly ended: Promise<number>;
   readonly #command: UserCommand;
@@ -64,10 +70,12 @@ export class Program implements Life {
     const atMs = systemClock.elapsed();
     const lines = (this.#open.text + chunk)
       .split(/\r?\n/)
-      .map((text) => ({ atMs, text: text.slice(0, SHOWN_CHARACTERS).replaceAll('\t', '  ') }));
+      .map((text) => text.replaceAll('\t', '  '))
+      .map((text) => ({ atMs, text: text.length > KEPT_CHARACTERS ? `${text.slice(0, KEPT_CHARACTERS)}...` : text }));
     this.#open = lines.pop() as Event;
     for (const line of lines) if (!NOISE.test(line.text)) this.#lines.push(line);
-    if (this.#lines.length > 2 * KEPT_LINES) this.#lines.splice(0, this.#lines.length - KEPT_LINES);
+    if (this.#lines.length > 2 * KEPT_LINES)
+      this.discardedMs = this.#lines.splice(0, this.#lines.length - KEPT_LINES).at(-1)?.atMs;
   }
 
   kill(): void {

@@ -8,10 +8,10 @@ const REOPEN_MS = 100;
 /** A request after such a pause begins new work, so that the service holds no locks yet. */
 const PAUSE_MS = 50;
 
-/** Of a request, and the number of requests that keep their text. */
-const KEPT = { characters: 8_000, texts: 5_000 } as const;
+/** The first requests keep more of their text than the later ones. */
+const KEPT = { firstRequests: 5_000, firstCharacters: 8_000, laterCharacters: 200 } as const;
 
-/** What happens to a request instead of its plain passage. */
+/** What happens to a request that the relay does not simply pass on. */
 export interface Treatment {
   readonly holdUntil?: Promise<void>;
   /** Closes the connection in place of the response, and is called then. */
@@ -21,13 +21,17 @@ export interface Treatment {
 }
 
 /** @param number counts the requests from the start of the input, from 1 */
-export type Interceptor = (number: number, isNewWork: boolean) => Treatment | undefined;
+export type Interceptor = (number: number, request: RelayedRequest, isNewWork: boolean) => Treatment | undefined;
 
 export interface RelayedRequest {
   readonly atMs: number;
-  /** In Latin-1. It may hold a password, so the report only says whether it has a word of a record. */
+  /** In Latin-1. It may hold a password, so only `requestDescriber` shows it. */
   text: string;
+  /** From 1. */
+  readonly numberInConnection: number;
   isAnswered: boolean;
+  /** The time until the response. */
+  tookMs?: number;
   /** Whether the relay has closed its connection in place of the request or the response. */
   isCut?: true;
 }
@@ -133,22 +137,23 @@ export class Relay {
     // As in host:port, or on a line of its own, as Redis Sentinel sends it.
     const ownPort = new RegExp(`[\\w\\]]:${port}(?!\\d)|\\n${port}\\r`);
     let isConnected = false;
-    let asking: RelayedRequest | undefined;
+    let requestCount = 0;
+    let current: RelayedRequest | undefined;
     let treatment: Treatment | undefined;
     const cut = (onCut: () => void): false => {
-      if (asking !== undefined) asking.isCut = true;
+      if (current !== undefined) current.isCut = true;
       onCut();
       client.resetAndDestroy();
       upstream.destroy();
       return false;
     };
     const requests = this.#passing((chunk) => {
-      if (asking === undefined) {
-        asking = { atMs: this.#clock.elapsed(), text: '', isAnswered: false };
-        treatment = this.#count(asking);
+      if (current === undefined) {
+        current = { atMs: this.#clock.elapsed(), text: '', numberInConnection: ++requestCount, isAnswered: false };
+        treatment = this.#count(current);
       }
-      const room = (this.#requests?.length ?? 0) > KEPT.texts ? 0 : KEPT.characters - asking.text.length;
-      asking.text += chunk.toString('latin1', 0, room);
+      const limit = this.requests.length > KEPT.firstRequests ? KEPT.laterCharacters : KEPT.firstCharacters;
+      current.text += chunk.toString('latin1', 0, Math.max(limit - current.text.length, 0));
       const { holdUntil, onDrop } = treatment ?? {};
       if (onDrop !== undefined) void Promise.resolve(holdUntil).then(() => upstream.destroyed || cut(onDrop));
       return !upstream.destroyed && onDrop === undefined && (holdUntil ?? true);
@@ -157,8 +162,12 @@ export class Relay {
       this.#seen.namesItself ||= ownPort.test(chunk.toString('latin1'));
       const onCut = treatment?.onCut;
       if (onCut !== undefined) return cut(onCut);
-      if (asking !== undefined) asking.isAnswered = !client.destroyed;
-      asking = undefined;
+      if (current !== undefined) {
+        current.isAnswered = !client.destroyed;
+        // A stall also holds the response back.
+        current.tookMs = Math.max(this.#clock.elapsed(), this.#stall ? this.#outageEndMs : 0) - current.atMs;
+      }
+      current = undefined;
       return true;
     });
     // A request that the client has sent still arrives, also if the client has given up during a stall.
@@ -190,6 +199,6 @@ export class Relay {
     if (this.#requests === undefined) return undefined;
     const isNewWork = request.atMs - (this.#requests.at(-1)?.atMs ?? -Infinity) > PAUSE_MS;
     const number = this.#requests.push(request);
-    return this.#interceptors.map((each) => each(number, isNewWork)).find(Boolean);
+    return this.#interceptors.map((each) => each(number, request, isNewWork)).find(Boolean);
   }
 }

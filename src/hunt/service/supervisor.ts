@@ -15,7 +15,7 @@ const CLOSING_MS = 5_000;
 const WAKING_MS = QUIET.calm - QUIET.complete;
 
 /** What the application does in a calm run. */
-export interface Habits {
+export interface CalmBehavior {
   /** From its start to its first fetch. */
   readonly readyMs: number;
   /** From the end of the input to the last result. */
@@ -27,7 +27,7 @@ export interface Supervised {
   readonly nodes: Kit['nodes'];
   readonly history: OpenHistory;
   /** Undefined in a calm run. */
-  readonly habits: Habits | undefined;
+  readonly calm: CalmBehavior | undefined;
   readonly results: OutsideResults | undefined;
   readonly members: () => readonly Member[];
   /** Whether a connection belongs to the application. */
@@ -45,7 +45,7 @@ export class Supervisor {
   readonly #run: Supervised;
   readonly #hasKillCommand: boolean;
   /** The connections of the instance that is ending. */
-  #doomed: readonly Link[] = [];
+  #endingLinks: readonly Link[] = [];
   #resumedMs = -Infinity;
   #missed: string | undefined;
 
@@ -68,17 +68,17 @@ export class Supervisor {
 
   /** Many services exit with 0 after an error. Only one that does so in a calm run has finished its work. */
   get replacesEachExit(): boolean {
-    return this.#run.habits?.hasExited === false;
+    return this.#run.calm?.hasExited === false;
   }
 
   kill(): void {
-    this.#doomed = this.#openLinks();
+    this.#endingLinks = this.#openLinks();
     this.#interrupts('kill');
     this.service.kill();
   }
 
   deploy(how: 'restart' | 'rolling'): void {
-    this.#doomed = this.#openLinks();
+    this.#endingLinks = this.#openLinks();
     if (how === 'restart') this.#interrupts('deployment');
     const hasJoined = (next: Program): Promise<boolean> =>
       this.#hasJoined(next).finally(() => this.#interrupts('deployment'));
@@ -87,7 +87,7 @@ export class Supervisor {
 
   /** The frozen instance wakes up when a second one has worked through the rest of the input. */
   async freeze(): Promise<void> {
-    const { habits, history, isOver, hasFetchedAll } = this.#run;
+    const { calm, history, isOver, hasFetchedAll } = this.#run;
     if (this.#hasKillCommand) return void (this.#missed = 'the hunt cannot freeze a service that needs --kill');
     const links = new Set(this.#openLinks());
     this.#interrupts('freeze');
@@ -101,7 +101,7 @@ export class Supervisor {
       hasWorked: async () => {
         const joinedMs = now();
         // The second instance can wait for a lock of the frozen one.
-        const quietMs = (): number => (hasFetchedAll() ? QUIET.complete + (habits?.pauseMs ?? 0) : QUIET.partial);
+        const quietMs = (): number => (hasFetchedAll() ? QUIET.complete + (calm?.pauseMs ?? 0) : QUIET.partial);
         while (!isOver() && now() - Math.max(joinedMs, history.progressMs) < quietMs())
           await sleep(systemClock, TICK_MS);
         await this.#keepLines();
@@ -122,11 +122,11 @@ export class Supervisor {
 
   /** Waits until a new member joins a group, and then for the rebalance. */
   async #hasJoined(next: Program): Promise<boolean> {
-    const { history, habits, members, isOver } = this.#run;
+    const { history, calm, members, isOver } = this.#run;
     const { joining } = history;
     const known = new Set(members());
     const hasNewMember = (): boolean => members().some((member) => !known.has(member));
-    const untilMs = now() + 2 * (habits?.readyMs ?? 0) + QUIET.committed;
+    const untilMs = now() + 2 * (calm?.readyMs ?? 0) + QUIET.committed;
     const isRunning = (): boolean => next.exitCode === undefined && !isOver();
     const isRebalancing = (): boolean => joining.size > 0 && now() < untilMs + QUIET.unsure;
     while (isRunning() && (isRebalancing() || (!hasNewMember() && now() < untilMs))) await sleep(systemClock, TICK_MS);
@@ -153,18 +153,18 @@ export class Supervisor {
   }
 
   async #hasSurvived(): Promise<boolean> {
-    const links = this.#doomed;
-    this.#doomed = [];
+    const links = this.#endingLinks;
+    this.#endingLinks = [];
     const isOpen = (): boolean => links.some(({ context }) => !context.isClosed);
     for (const untilMs = now() + CLOSING_MS; isOpen() && now() < untilMs;) await sleep(systemClock, TICK_MS);
     return isOpen();
   }
 
   async #afterInstance(how: 'killed' | 'stopped' | number): Promise<boolean> {
-    const { history, habits, end } = this.#run;
+    const { history, calm, end } = this.#run;
     if (how === 0 && !this.replacesEachExit) return false;
-    if (habits === undefined || (await this.#hasSurvived())) {
-      end(habits === undefined ? 'crashed' : 'survived');
+    if (calm === undefined || (await this.#hasSurvived())) {
+      end(calm === undefined ? 'crashed' : 'survived');
       return false;
     }
     if (typeof how === 'number') this.#interrupts('exit');
@@ -172,7 +172,7 @@ export class Supervisor {
     await this.#keepLines();
     // An application that fails at each start makes no progress.
     if (typeof how !== 'number') this.#resumedMs = now();
-    history.unrestMs = now();
+    history.busyMs = now();
     return true;
   }
 }
