@@ -75,7 +75,7 @@ const breakAt = (atMs: number, text: string): FaultEvent => ({
   atMs,
   fault: faultOf({ dependency: 'DB', position: 1, break: 'after' }),
   text: BREAK,
-  request: requestOf(text),
+  request: requestOf(text, { atMs }),
 });
 
 /** Each record comes alone, one in each second, and is committed 100 ms later. */
@@ -170,12 +170,16 @@ test('a long timeline leaves out requests and says so, but keeps the whole log',
 
 test.each([
   ['ann 60', 'ann 53', 'The expected 60 is the sum of all 3 records with "ann". The actual 53 is 7 lower.'],
-  ['ann 3', 'ann 4', 'The expected 3 is the count of all 3 records with "ann". The actual 4 is 1 higher.'],
+  ['ann|3', 'ann|4', 'The expected 3 is the count of all 3 records with "ann". The actual 4 is 1 higher.'],
   ['ann=50,ann=57,ann=60', 'ann=50,ann=57,ann=64,ann=67', 'The actual 67 is 7 higher.'],
 ])('a total of %s that is %s is told apart from its repeated records', (calm, actual, sentence) => {
   const report = reportOf([...DEPOSITS, 'o-4 bob 1'], calm, actual, RESTART, TWICE);
   expect(report).toContain('\nOf the 3 records with "ann", 1 was delivered more than once.\n');
   expect(report).toContain(sentence);
+});
+
+test('follows the missing line whose input came first', () => {
+  expect(reportOf(DEPOSITS, 'o-3,o-2,o-1', 'o-1', {}, ONCE)).toMatch(/^Expected: the text "o-2"/);
 });
 
 test('says that a result was there before a restart', () => {

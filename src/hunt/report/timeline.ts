@@ -172,7 +172,8 @@ function spanOf(
   ].sort((one, other) => one - other);
   const [firstMs = -Infinity] = times;
   const failures = run.faultEvents.filter(({ fault }) => !fault.isHarmless).sort(byTime);
-  const faultMs = (failures.find((each) => lastsUntilMs(each) >= firstMs) ?? failures.at(-1))?.atMs;
+  const fault = failures.find((each) => lastsUntilMs(each) >= firstMs) ?? failures.at(-1);
+  const faultMs = (fault?.request ?? fault)?.atMs;
   const naming = run.dependencies.flatMap(({ requests }) => requests.filter(({ text }) => word && hasWord(text, word)));
   const lastMs = [
     ...times,

@@ -52,7 +52,7 @@ export function judge(run: Run, baseline: Baseline, flags: HuntFlags): Verdict {
   if (run.resultsFailure !== undefined) return { run, duplicates: 0, uncompared: run.resultsFailure };
   if (run.missed !== undefined && run.faults.length === 0) return { run, duplicates: 0, uncompared: run.missed };
   const badRecords = run.faults.filter(({ isBadInput }) => isBadInput).length;
-  const plain = differences(baseline.expected, history);
+  const plain = differences(baseline.expected, history).map((each) => inOrderOfInput(each, history));
   const all = plain.map((each) => (badRecords > 0 ? withoutBadRecords(each, history, badRecords) : each));
   const lacking = all.find(({ missing }) => missing.length > 0);
   const example = { missing: lacking?.missing[0], change: lacking && changesOf(lacking, history)[0] };
@@ -89,6 +89,15 @@ export function judge(run: Run, baseline: Baseline, flags: HuntFlags): Verdict {
   return mayFail
     ? { run, duplicates, uncompared: failure }
     : { run, duplicates, problem: { kind: 'failure', headline: failure, ...example } };
+}
+
+/** The report follows the first missing result, and `--results` prints its lines in any order. */
+function inOrderOfInput(difference: Difference, { stored }: History): Difference {
+  if (difference.topic.name !== RESULTS || difference.missing.length < 2) return difference;
+  const sources = new Sources(stored);
+  const offsets = new Map(difference.missing.map((line) => [line, sources.of(line)?.input.offset ?? 0]));
+  const missing = difference.missing.toSorted((one, other) => Number(offsets.get(one)) - Number(offsets.get(other)));
+  return { ...difference, missing };
 }
 
 const missingOf = ({ missing, unexpected, topic }: Difference): string =>
