@@ -254,7 +254,7 @@ export const TIMELINE: readonly Sentence[] = [
   ],
   [String.raw`FAULT: (?:\S+ has no leader|no broker can be reached) for .*, from ${REQUEST} on`, hasApi],
   [
-    String.raw`FAULT: the (?:leader moves|coordinator moves|member is removed from its group) just before ${REQUEST}`,
+    String.raw`FAULT: the (?:leader moves|coordinator moves|member is removed from its group) just before ${REQUEST} is handled`,
     hasApi,
   ],
   [

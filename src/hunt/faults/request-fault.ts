@@ -23,7 +23,7 @@ export const requestFault = (rule: FaultRule): RequestFault => ({
 /** What a rule does to a request, in words. */
 export function describeEffect(rule: FaultRule, changed: FaultRequest): string {
   const request = requestName(changed, rule.call);
-  if (rule.event !== undefined) return `${EVENTS[rule.event]} just before ${request}`;
+  if (rule.event !== undefined) return `${EVENTS[rule.event]} just before ${request} is handled`;
   if (rule.error !== undefined) return `${request} gets ${rule.error}`;
   if (rule.close === 'after') return `the response to ${request} is lost`;
   if (rule.close === 'before') return `the connection closes before ${request} is handled`;
