@@ -3,7 +3,6 @@ export type * from './api/index.ts';
 export type { Check, CheckContext, CheckFactory } from './findings/check.ts';
 export { describeFinding, describeFindings, listFindings } from './findings/describing.ts';
 export { findingMethods, Findings, FindingsError, type Archive } from './findings/findings.ts';
-export { FIXES, type Fix } from './findings/fixes.ts';
 export { junitXml } from './findings/junit.ts';
 export { FINDING_KINDS, withoutAllowed } from './findings/kinds.ts';
 export { contentOf, mapRecords } from './findings/record-contents.ts';
@@ -18,7 +17,7 @@ export {
   type Place,
   type StoredRecords,
 } from './traffic/stored-records.ts';
-export { libraryOf, type Client, type Link, type SeenRequest } from './traffic/clients.ts';
+export { libraryOf, type Link, type SeenRequest } from './traffic/clients.ts';
 export { Exchange, type TopicNames } from './traffic/exchange.ts';
 export { GroupHistory } from './traffic/group-history.ts';
 export { firstBatchIn, partitionsProduced } from './traffic/produced.ts';
