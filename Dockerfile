@@ -4,6 +4,7 @@ WORKDIR /app
 COPY package.json package-lock.json .npmrc tsconfig.json ./
 COPY scripts scripts
 COPY src src
+COPY docker docker
 RUN npm ci && npm prune --omit=dev --ignore-scripts && chmod +x dist/cli/main.js
 
 FROM golang:1.27-alpine AS etcd

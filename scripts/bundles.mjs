@@ -1,6 +1,6 @@
 // Bundles src/ and most libraries into dist/chunks, as one graph in which each module exists once. A module that only `import()`
 // reaches is loaded on first use. Two small scripts load the chunks, for the command and for `ottla/testing`.
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
@@ -125,12 +125,16 @@ async function loader(input, banner) {
   return (await bundle.generate({ ...OUTPUT, intro: banner })).output[0].code;
 }
 
+/** The containers of `ottla run --containers` have these files of the image. */
+const IMAGE_FILES = ['server.properties', ...readdirSync(`${root}docker/confluent`).map((name) => `confluent/${name}`)];
+
 /** Writes the JavaScript files of dist/ to `folder`. Returns the paths of the bundled modules. */
 export async function writeBundles(folder) {
   const [chunks, page] = await Promise.all([graph(), consolePage(root)]);
   const isMoved = `typeof __filename !== "string" || !/testing.index\\.cjs$/.test(__filename)`;
   const files = {
     ...page.files,
+    ...Object.fromEntries(IMAGE_FILES.map((path) => [`image/${path}`, readFileSync(`${root}docker/${path}`)])),
     'cli/main.js': await loader(
       'src/cli/entry.ts',
       nodeCheck((text) => `console.error(${text}), process.exit(1)`),

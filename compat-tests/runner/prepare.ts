@@ -24,6 +24,9 @@ const LANES: readonly Steps[] = [
   },
   {
     kcat: toolchain.kcat,
+    'Testcontainers for Node': toolchain.testcontainersForNode,
+    'Testcontainers for Python': toolchain.testcontainersForPython,
+    'Testcontainers for Go': toolchain.testcontainersForGo,
     Chromium: toolchain.chromium,
     BusyBox: toolchain.busybox,
     Prometheus: toolchain.prometheusPrograms,

@@ -216,9 +216,24 @@ export const confluentSchemaRegistry = once(() =>
   orMissing('@confluentinc/schemaregistry from npm', () => nodePackage('@confluentinc/schemaregistry', '1.10.1')),
 );
 
-/** In release 12, `start()` returns before any broker is ready (docs/starting/docker.md). */
+/** With the module for Redpanda. */
 export const testcontainersForNode = once(() =>
-  orMissing('@testcontainers/kafka from npm', () => nodePackage('@testcontainers/kafka', '11.14.0')),
+  orMissing('@testcontainers/kafka from npm', () =>
+    nodePackage('@testcontainers/kafka', '12.2.0', async (home) => {
+      const words = ['install', '--ignore-scripts', '@testcontainers/redpanda@12.1.0'];
+      await run('npm', words, { cwd: join(home, '../../..'), env: downloadVariables() });
+    }),
+  ),
+);
+
+export const testcontainersForPython = once(() =>
+  orMissing('testcontainers from PyPI', () =>
+    pythonWith('python-testcontainers', 'testcontainers', '4.16.0', ['packaging']),
+  ),
+);
+
+export const testcontainersForGo = once(() =>
+  compiledGo(join(repository, 'compat-tests/platforms/docker/go'), 'start'),
 );
 
 export const platformaticKafka = once(() =>

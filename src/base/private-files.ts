@@ -3,7 +3,7 @@ import { DIRECTORY_MODE, FILE_MODE } from './disk-directories.ts';
 import { attempt, diskFileSystem } from './disk-file-system.ts';
 
 /** Writes files that only their owner can read, and creates the folder if it is missing. Throws FileError. */
-export function writePrivateFiles(folder: string, files: Readonly<Record<string, string>>): void {
+export function writePrivateFiles(folder: string, files: Readonly<Record<string, string | Buffer>>): void {
   diskFileSystem.makeDirectory(folder);
   for (const [name, text] of Object.entries(files)) diskFileSystem.replaceFile(`${folder}/${name}`, text);
 }

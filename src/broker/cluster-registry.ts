@@ -1,5 +1,6 @@
 /** The schema registry of a cluster on this machine. It runs beside the controller, so its address does not depend on a broker. */
-import { LogLevels } from '../base/index.ts';
+import { assert, LogLevels } from '../base/index.ts';
+import { httpSender } from '../adapters/http/index.ts';
 import type { BrokerConfig } from '../config/index.ts';
 import { ConfigResourceType } from '../metadata/index.ts';
 import { readAuthorizerSettings } from '../security/authorization/index.ts';
@@ -11,6 +12,7 @@ import { effectiveConfig } from './effective-configs.ts';
 import { LOGGERS } from './loggers.ts';
 import {
   startSchemaRegistry,
+  type BrokerRegistryOptions,
   type OpenRegistry,
   type RegistryContext,
   type RegistryListener,
@@ -68,6 +70,31 @@ export async function startClusterRegistry(
     security.reload((current.value = effectiveConfig(config, next, nodeId)));
   });
   context.cleanups.add(unsubscribe);
+  return { ...registry, close: () => context.cleanups.run() };
+}
+
+/** The registry of a container of its own, which asks for no password. Rejects with ListenError. */
+export async function startSeparateRegistry(
+  listener: RegistryListener,
+  {
+    config,
+    ...cluster
+  }: Pick<BrokerRegistryOptions, 'cluster' | 'clusterId' | 'access'> & Pick<NodeSettings, 'config'>,
+  { clock, random, logger }: Pick<Environment, 'clock' | 'random' | 'logger'>,
+): Promise<ClusterRegistry> {
+  const levels = new LogLevels(logger, Object.values(LOGGERS));
+  const context = { levels, cleanups: new Cleanups(), current: { value: config }, clock, networkClock: clock, random };
+  const registry = await startSchemaRegistry(
+    context,
+    { ...listener, isOnlyWriter: true },
+    {
+      ...cluster,
+      ...{ security: undefined, topicRights: undefined, replicas: undefined },
+      httpRequest: httpSender(() => ({})),
+      advertisedHost: listener.host,
+    },
+  );
+  assert(registry !== undefined, 'the listener is not optional');
   return { ...registry, close: () => context.cleanups.run() };
 }
 

@@ -1,4 +1,4 @@
-export { startClusterRegistry, type ClusterRegistry } from './cluster-registry.ts';
+export { startClusterRegistry, startSeparateRegistry, type ClusterRegistry } from './cluster-registry.ts';
 export { clusterTransport } from './cluster-transport.ts';
 export type { BrokerActivity } from './console-access.ts';
 export { openSecurity } from './security.ts';

@@ -1,7 +1,7 @@
 import { type KeptPorts, type Logger } from '../base/index.ts';
 import type { BrokerAccess, Transport } from '../client/index.ts';
 import type { HttpEndpoint, HttpSecurity, SendHttpRequest } from '../adapters/http/index.ts';
-import { ANONYMOUS, NO_LEADER, untilKnown, type Cluster } from '../metadata/index.ts';
+import { ANONYMOUS, NO_LEADER, untilKnown, type Cluster, type ControllerApis } from '../metadata/index.ts';
 import { RegistryServer, SCHEMAS_TOPIC, type HighestIds, type SchemasLogOptions } from '../schemas/registry/index.ts';
 import type { Replicas } from '../replication/index.ts';
 import { GROUPS_TOPIC, ListenError, topicToCreate, type TopicRights } from '../server/index.ts';
@@ -25,6 +25,8 @@ export interface RegistryListener extends HttpEndpoint {
   readonly highestIds?: HighestIds | undefined;
 }
 
+type TopicCreation = ControllerApis['createTopics'];
+
 export interface BrokerRegistryOptions {
   readonly security: HttpSecurity | undefined;
   readonly keptPorts?: KeptPorts | undefined;
@@ -32,7 +34,9 @@ export interface BrokerRegistryOptions {
   /** Undefined without an authorizer. */
   readonly topicRights: TopicRights | undefined;
   readonly advertisedHost: string;
-  readonly cluster: Pick<Cluster, 'image' | 'request'>;
+  readonly cluster: Pick<Cluster, 'image'> & {
+    request(api: 'createTopics', body: TopicCreation['request']): Promise<TopicCreation['response']>;
+  };
   /** Undefined if the registry does not run in a broker. */
   readonly replicas: Replicas | undefined;
   readonly clusterId: string;

@@ -21,6 +21,8 @@ async function programFor(name: string): Promise<Command> {
     );
   if (name === '--version' || name === '-V') return program;
   if (name === 'status') return program.addCommand((await import('./project/status-command.ts')).statusCommand());
+  if (name === 'serve-containers')
+    return program.addCommand((await import('./start/containers-command.ts')).containersCommand());
   program.addCommand((await import('./start/start-command.ts')).startCommand());
   if (name === 'start') return program;
   program.addCommand((await import('./start/run-command.ts')).runCommand());

@@ -22,7 +22,7 @@ import { testCluster } from './brokers/test-cluster.ts';
 
 export * from './api/index.ts';
 /** @internal For the command. */
-export { startControlled, startHunted } from './control/controlled.ts';
+export { kitOf, startControlled, startHunted } from './control/controlled.ts';
 /** @internal For the command. */
 export { FINDING_KINDS, fitsName, resembles, stableName } from '../observing/index.ts';
 /** @internal For the command. */

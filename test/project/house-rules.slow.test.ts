@@ -63,6 +63,7 @@ const LAYERS: Readonly<Record<string, number>> = {
   observing: 14,
   'test-kit': 15,
   hunt: 16,
+  containers: 16,
   'kafka-scripts': 10,
   cli: 17,
 };
@@ -80,9 +81,9 @@ const BUILTINS: Readonly<Record<string, readonly string[]>> = {
   'node:fs/promises': ['base'],
   'node:timers': ['base'],
   'node:timers/promises': ['base'],
-  'node:net': ['authentication', 'base', 'http', 'hunt', 'managed-etcd', 'network', 'server'],
+  'node:net': ['authentication', 'base', 'containers', 'http', 'hunt', 'managed-etcd', 'network', 'server'],
   'node:tls': ['authentication'],
-  'node:http': ['base', 'http', 'quorum-store'],
+  'node:http': ['base', 'containers', 'http', 'quorum-store'],
 };
 
 /** Functions of node:crypto, Web Crypto and node:process. They are found by name, however they are imported. */
@@ -119,7 +120,7 @@ function circlesIn(all: readonly Edge[]): string[] {
 }
 
 /** The modules whose folders must not import each other. */
-const LAYERED_INSIDE = ['contents', 'observing', 'test-kit', 'hunt', 'admin', 'launch', 'compose', 'cli'];
+const LAYERED_INSIDE = ['contents', 'observing', 'test-kit', 'hunt', 'admin', 'launch', 'compose', 'containers', 'cli'];
 
 /** The files beside a module's entry file count as one folder. */
 const folderCircles = (sources: readonly Source[]): string[] =>

@@ -3,17 +3,16 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { eventually } from '../../../test/support/until.ts';
 import { repository } from '../../support/brokers.ts';
 import { assertServes, STORE_PASSWORD, writeSecrets } from '../image/clients.ts';
 import { install, installed } from '../../support/installed.ts';
 import {
-  compiledGo,
   compiledJava,
   kafkaClassPath,
   mavenJars,
-  pythonWith,
+  testcontainersForGo,
   testcontainersForNode,
+  testcontainersForPython,
 } from '../../support/toolchain.ts';
 import { IMAGE, OTTLA, output, type Checks } from './engine.ts';
 
@@ -38,8 +37,8 @@ export async function testcontainersChecks(): Promise<Checks> {
   const jars = `${await mavenJars('org.testcontainers:testcontainers-kafka:2.0.5')}/*:${await kafkaClassPath()}`;
   const classPath = await compiledJava([join(home, 'Start.java')], jars);
   await install();
-  const python = await pythonWith('python-testcontainers', 'testcontainers', '4.15.0', ['packaging']);
-  const go = await compiledGo(join(home, 'go'), 'start');
+  const python = await testcontainersForPython();
+  const go = await testcontainersForGo();
   const { folder: packages } = await testcontainersForNode();
   const require = createRequire(import.meta.url);
   const { KafkaContainer } = require(join(packages, 'node_modules/@testcontainers/kafka')) as {
@@ -72,7 +71,7 @@ export async function testcontainersChecks(): Promise<Checks> {
         .withSaslSslListener({ port: 9096, sasl, keystore })
         .start();
       try {
-        await eventually(() => assertServes(container.getMappedPort(9093)));
+        await assertServes(container.getMappedPort(9093));
         await assertServes(container.getMappedPort(9096), {
           ssl: { ca },
           sasl: { mechanism: 'scram-sha-512', username: 'app', password: 'secret' },

@@ -2,15 +2,17 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import { listen } from '../../base/index.ts';
 import type { Address } from './connect.ts';
 
-/** Passes the connections of a fixed port on to a port of the loopback interface that can change. */
+/** Passes the connections of a fixed port on to a port that can change. */
 export class PortForwarder {
   readonly #target: () => number | undefined;
+  readonly #host: string;
   /** The target port of each open connection. */
   readonly #sockets = new Map<Socket, number>();
   #servers: readonly Server[] = [];
 
   /** @param target returns undefined while connections must be closed */
-  constructor(target: () => number | undefined) {
+  constructor(target: () => number | undefined, host = '127.0.0.1') {
+    this.#host = host;
     this.#target = target;
   }
 
@@ -38,7 +40,7 @@ export class PortForwarder {
   #forward(socket: Socket): void {
     const port = this.#target();
     if (port === undefined) return void socket.destroy();
-    const onward = connect({ host: '127.0.0.1', port, noDelay: true });
+    const onward = connect({ host: this.#host, port, noDelay: true });
     this.#sockets.set(socket, port);
     for (const each of [socket, onward]) each.on('error', () => socket.destroy());
     socket.once('close', () => {

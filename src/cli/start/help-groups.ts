@@ -2,7 +2,10 @@ import type { Command, Option } from 'commander';
 
 /** In the order of the help. A flag belongs to the first heading that fits it. */
 const GROUPS: readonly (readonly [heading: string, flags: RegExp])[] = [
-  ['Common options:', /^--(detach|port|data-dir|memory|brokers|topics|contents|compose|secure|config|as|help)$/],
+  [
+    'Common options:',
+    /^--(detach|port|data-dir|memory|brokers|topics|contents|compose|containers|secure|config|as|help)$/,
+  ],
   ['The broker:', /^--(host|from|remote-storage|properties|acls|user|strict|no-project-file)$/],
   ['Compose:', /^--(with-services|build)$/],
   ['Compatibility:', /^--(matrix|no-matrix|sign-in|junit|summary|coverage)$/],

@@ -18,7 +18,7 @@ const OTHERS = [
   // The commands check the names of client properties themselves.
   'CLIENT_.+',
   // Those of a local cluster, of the container image and of the project's tests.
-  'BROKER_OF_CLUSTER|DETACHED|IMAGE_(STATE|PROPERTIES)|(.+_)?SEEDS?|(COMPAT|TEST)_.+|CLUSTER_(ROUNDS|LOG_LINES)|FLIPS|FLAGS',
+  'BROKER_OF_CLUSTER|CONTAINERS|DETACHED|IMAGE_(STATE|PROPERTIES)|(.+_)?SEEDS?|(COMPAT|TEST)_.+|CLUSTER_(ROUNDS|LOG_LINES)|FLIPS|FLAGS',
   // The links of Docker set these for a service named ottla.
   'NAME|ENV_.+',
 ].join('|');

@@ -10,6 +10,8 @@ import { booleanIn, choiceIn, ClientPropertiesError, numberIn } from './values.t
 export interface ClientEnvironment extends PropertySources {
   readonly clock: Clock;
   readonly random: Random;
+  /** For a client in a container: the address on this machine for one in the container. Throws if there is none. */
+  readonly route?: ((to: Address) => Address) | undefined;
 }
 
 const DEFAULT_PORT = 9092;
@@ -30,7 +32,9 @@ export async function createClient(
   const bootstrap = parseBootstrapServers(
     properties.get(reachesControllers ? 'bootstrap.controllers' : 'bootstrap.servers') ?? '',
   );
-  const transport = networkTransport(bootstrap, await connectOf(properties, environment), 'client');
+  const [connect, { route }] = [await connectOf(properties, environment), environment];
+  const routed: Connect = route === undefined ? connect : async (to, events) => connect(route(to), events);
+  const transport = networkTransport(bootstrap, routed, 'client');
   return new Client({
     transport: { ...(reachesControllers ? transport : checkingAdvertised(transport, warn)), reachesControllers },
     clock: environment.clock,

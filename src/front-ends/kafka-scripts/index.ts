@@ -4,10 +4,18 @@
  */
 import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { brokerTransport, Client, type BrokerAccess, type Transport } from '../../client/index.ts';
+import { aborted } from 'node:util';
+import {
+  brokerTransport,
+  Client,
+  type BrokerAccess,
+  type ClientEnvironment,
+  type Transport,
+} from '../../client/index.ts';
 import {
   diskFileSystem,
   holdProcess,
+  sleep,
   systemClock,
   systemProcesses,
   systemRandom,
@@ -77,9 +85,20 @@ const SCRIPTS: ReadonlyMap<string, Script> = new Map([
   ['kafka-transactions', kafkaTransactions],
 ]);
 
+const SYSTEM = { fs: diskFileSystem, clock: systemClock, random: systemRandom };
+const LEAVING_MS = 500;
+/** These use the processes or the data folders of a broker. */
+const OF_SERVERS = /^kafka-(server-|storage|dump-log)/;
+
 const scriptNamed = (name: string): Script | undefined => SCRIPTS.get(name.replace(/\.sh$/, ''));
 
 export const isScript = (name: string): boolean => scriptNamed(name) !== undefined;
+
+/** Whether a script is only a client of a cluster. */
+export const isClientScript = (name: string, args: readonly string[]): boolean =>
+  isScript(name) &&
+  !OF_SERVERS.test(name) &&
+  (name !== 'kafka-run-class' || !args.some((word) => /\.(Kafka|StorageTool|DumpLogSegments)$/.test(word)));
 
 /** Runs a script and sets the exit code. The name `kafka-scripts` prints the names of all. */
 export async function runScript(
@@ -88,7 +107,11 @@ export async function runScript(
   terminal: Terminal,
   client?: Client,
 ): Promise<void> {
-  const session = new Session(terminal, { fs: diskFileSystem, clock: systemClock, random: systemRandom }, client);
+  await runSession(name, args, new Session(terminal, SYSTEM, client));
+}
+
+async function runSession(name: string, args: readonly string[], session: Session): Promise<void> {
+  const { terminal } = session;
   const names = [...SCRIPTS.keys()];
   if (name === 'kafka-scripts') return session.printAll(names);
   try {
@@ -105,22 +128,55 @@ export async function runScript(
   }
 }
 
-/** Runs a script against brokers of this process. Resolves to its exit code and its output. */
-export async function runScriptOn(
+interface Result {
+  readonly status: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** Runs a script against brokers of this process. */
+export function runScriptOn(
   access: BrokerAccess | Transport,
   name: string,
   args: readonly string[],
   input?: Buffer,
-): Promise<{ status: number; stdout: string; stderr: string }> {
+): Promise<Result> {
+  const client = new Client({ transport: 'local' in access ? brokerTransport(access) : access, clock: systemClock });
+  return captured(input, undefined, (terminal) => runScript(name, args, terminal, client));
+}
+
+/** Runs a client script with the files and the network of a container. The signal stands for SIGTERM. */
+export function runScriptIn(
+  container: Pick<ClientEnvironment, 'fs' | 'route'> & { readonly signal: AbortSignal },
+  name: string,
+  args: readonly string[],
+  input?: Buffer,
+): Promise<Result> {
+  const { signal } = container;
+  return captured(input, signal, async (terminal) => {
+    const session = new Session(terminal, { ...SYSTEM, ...container });
+    const running = runSession(name, args, session);
+    // A script that handles the signal has set the exit code, and gets a moment to leave its group.
+    const killed = aborted(signal, session).then(() => sleep(systemClock, terminal.exitCode ? LEAVING_MS : 0));
+    await Promise.race([running, killed]);
+    await session.close();
+  });
+}
+
+async function captured(
+  input: Buffer | undefined,
+  signal: AbortSignal | undefined,
+  run: (terminal: Terminal) => Promise<void>,
+): Promise<Result> {
   const streams = {
     stdin: Readable.from(input === undefined ? [] : [input]),
     stdout: new PassThrough(),
     stderr: new PassThrough(),
   };
-  const terminal: Terminal = { ...streams, env: {}, cwd: () => process.cwd(), once: () => {} };
+  const once: Terminal['once'] = (name, stop) => name === 'SIGTERM' && signal?.addEventListener('abort', stop);
+  const terminal: Terminal = { ...streams, env: {}, cwd: () => process.cwd(), once };
   const output = Promise.all([text(streams.stdout), text(streams.stderr)]);
-  const transport = 'local' in access ? brokerTransport(access) : access;
-  await runScript(name, args, terminal, new Client({ transport, clock: systemClock }));
+  await run(terminal);
   streams.stdout.end();
   streams.stderr.end();
   const [stdout, stderr] = await output;

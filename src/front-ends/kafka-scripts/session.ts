@@ -30,17 +30,23 @@ export class Session implements ClientEnvironment {
   readonly clock: Clock;
   readonly random: Random;
   readonly environment: Terminal['env'];
+  readonly route: ClientEnvironment['route'];
   readonly #given: Client | undefined;
   #client: Client | undefined;
   #answers: AsyncGenerator<string, undefined> | undefined;
 
   /** @param client replaces the one that the flags describe */
-  constructor(terminal: Terminal, { fs, clock, random }: Omit<ClientEnvironment, 'environment'>, client?: Client) {
+  constructor(
+    terminal: Terminal,
+    { fs, clock, random, route }: Omit<ClientEnvironment, 'environment'>,
+    client?: Client,
+  ) {
     this.#given = this.#client = client;
     this.terminal = terminal;
     this.fs = fs;
     this.clock = clock;
     this.random = random;
+    this.route = route;
     this.environment = terminal.env;
     terminal.stderr.on('error', () => {});
     terminal.stdout.on('error', ({ code, message }: NodeJS.ErrnoException) => {

@@ -16,6 +16,8 @@ export interface ContainerListener extends Address {
 
 export interface HostListener extends Address {
   readonly name: string;
+  /** Its port in the container. */
+  readonly target: number;
   readonly advertised: Address;
   /** Undefined if clients on the host can use it. */
   readonly obstacle?: string;
@@ -60,11 +62,12 @@ function onHost(
   const published = publishedAs(service, target, advertised?.port);
   if (published === undefined || advertised === undefined) {
     const obstacle = `${name} ${advertised === undefined ? 'is not advertised' : `has port ${target}, which is not published`}`;
-    return { name, host: 'localhost', port: 0, advertised: { host: 'localhost', port: 0 }, obstacle };
+    return { name, target, host: 'localhost', port: 0, advertised: { host: 'localhost', port: 0 }, obstacle };
   }
   const isOwn = published.host !== undefined && isLoopback(published.host);
   const opened = {
     name,
+    target,
     host: isOwn ? published.host : (host?.replace(/^(0\.0\.0\.0|::|\*)$/, '') ?? 'localhost'),
     port: published.port,
   };
@@ -92,10 +95,10 @@ function onHost(
 export function withOneForHost(listeners: readonly HostListener[]): readonly HostListener[] {
   const chosen = listeners.find(({ port }) => port !== 0) ?? listeners[0];
   if (chosen === undefined || listeners.some(({ obstacle }) => obstacle === undefined)) return listeners;
-  const { name, host, port, obstacle } = chosen;
+  const { name, target, host, port, obstacle } = chosen;
   const note = `listener ${obstacle}; here it ${port === 0 ? 'has a free port' : `advertises localhost:${port}`}`;
   return [
-    { name, host, port, advertised: { host: 'localhost', port }, note },
+    { name, target, host, port, advertised: { host: 'localhost', port }, note },
     ...listeners.filter((each) => each !== chosen),
   ];
 }

@@ -43,25 +43,35 @@ export function registryConfigsOf({ image, environment }: Service): Map<string, 
 /** The image has the HTTP proxy beside the broker. */
 export const isConfluentLocal = ({ image }: Service): boolean => image.includes('confluent-local');
 
+/** What the image runs without a command. */
+export function roleOfImage(image: string): Role {
+  const { repository } = partsOf(image);
+  if (isRedpandaImage({ image })) return 'redpanda';
+  if (/schema-registry$/.test(repository)) return 'registry';
+  if (/kafka-rest$/.test(repository)) return 'proxy';
+  if (/zookeeper$/.test(repository)) return 'zookeeper';
+  return isKnownImage({ image, environment: {} }) ? 'kafka' : 'other';
+}
+
 export function roleOf(service: Service): Role {
-  const { repository } = partsOf(service.image);
+  const ofImage = roleOfImage(service.image);
   const { environment, program, ports } = service;
   const isProgram = program.length > 0;
   const has = (pattern: RegExp): boolean => Object.keys(environment).some((name) => pattern.test(name));
   const trace = mainTrace(service);
-  if (isRedpandaImage(service))
+  if (ofImage === 'redpanda')
     return !isProgram || trace.server !== undefined || /\bredpanda\s+start\b/.test(program.join(' '))
       ? 'redpanda'
       : 'other';
-  if (/schema-registry$/.test(repository) && (!isProgram || ports.length > 0)) return 'registry';
-  if (/kafka-rest$/.test(repository)) return 'proxy';
-  if (/zookeeper$/.test(repository) || trace.server?.name === 'zookeeper-server-start') return 'zookeeper';
+  if (ofImage === 'registry' && (!isProgram || ports.length > 0)) return 'registry';
+  if (ofImage === 'proxy') return 'proxy';
+  if (ofImage === 'zookeeper' || trace.server?.name === 'zookeeper-server-start') return 'zookeeper';
   if (trace.server?.name === 'kafka-server-start') return 'kafka';
   // An init container may share the variables of its broker.
   if (trace.server === undefined && ports.length === 0 && trace.hasAdminProgram) return 'other';
   if (has(OF_BROKERS)) return 'kafka';
   // Init containers run the scripts of a broker's image.
-  return isKnownImage(service) && (!isProgram || ports.length > 0) ? 'kafka' : 'other';
+  return ofImage === 'kafka' && (!isProgram || ports.length > 0) ? 'kafka' : 'other';
 }
 
 export const isBroker = (service: Service): boolean => ['kafka', 'redpanda'].includes(roleOf(service));

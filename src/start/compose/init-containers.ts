@@ -3,7 +3,7 @@ import { isLoopback } from '../../base/index.ts';
 import { refuse } from '../image/index.ts';
 import type { ContentsTarget, ScriptResult } from '../settings/index.ts';
 import { hostsIn, knownAnswer, OTHER_PRODUCER, refusedLine, runCommand, shortened, valuesOf } from './programs.ts';
-import { translateRpk } from './rpk.ts';
+import { translateRpk, type RpkCommand } from './rpk.ts';
 import { UNKNOWN, type Answer, type Call } from './file/calls.ts';
 import { fileWith, type Service } from './file/service.ts';
 
@@ -95,19 +95,12 @@ export async function runInitCommand(
     return found ?? (addresses === undefined ? clusters[0] : undefined);
   }
 
-  async function runRpk({ args, environment, input }: Call): Promise<Answer | undefined> {
-    const rpk = translateRpk(args, environment);
+  async function answerRpk(call: Call): Promise<Answer | undefined> {
+    const rpk = translateRpk(call.args, call.environment);
     const cluster = rpk?.scripts.length === 0 ? clusters[0] : rpk && clusterAt(rpk.brokers);
     if (rpk === undefined || cluster === undefined) return undefined;
     for (const config of rpk.dropped) notes.add(`Not set: ${config} of ${service.name}, which only Redpanda has`);
-    const results: ScriptResult[] = [];
-    for (const script of rpk.scripts) results.push(await run(cluster, script, rpk.input?.(input())));
-    const stdout = results.map((each) => each.stdout).join('');
-    return {
-      status: Number(results.some(({ status }) => status !== 0)),
-      stdout: rpk.output(stdout.replace(/^Error.* already exists.*/gm, 'TOPIC_ALREADY_EXISTS: $&')),
-      stderr: results.map((each) => each.stderr).join(''),
-    };
+    return runRpk(rpk, call, (script, input) => run(cluster, script, input));
   }
 
   async function answer(call: Call): Promise<Answer | undefined> {
@@ -115,7 +108,7 @@ export async function runInitCommand(
     const known = knownAnswer(call);
     otherProducer ??= OTHER_PRODUCER.exec([name, ...args].join(' '))?.[0];
     if (known !== undefined || args.some((word) => word.includes(UNKNOWN))) return known;
-    if (name === 'rpk') return runRpk(call);
+    if (name === 'rpk') return answerRpk(call);
     if (/^(kcat|kafkacat)$/.test(name) && args.includes('-L'))
       return metadataOf(clusterAt(valuesOf(args, '-b')[0] ?? ''));
     if (!KAFKA_SCRIPT.test(name)) return undefined;
@@ -177,6 +170,22 @@ export async function runInitCommand(
   return [...shown, `${status === 'endless' ? 'Stopped' : 'Failed'}: the command of ${service.name} ${ending}`];
 }
 
+/** @param run gets the name of a script of Apache Kafka and its arguments, without an address */
+export async function runRpk(
+  rpk: RpkCommand,
+  { input }: Call,
+  run: (script: readonly string[], input?: Buffer) => Promise<ScriptResult>,
+): Promise<Answer> {
+  const results: ScriptResult[] = [];
+  for (const script of rpk.scripts) results.push(await run(script, rpk.input?.(input())));
+  const stdout = results.map((each) => each.stdout).join('');
+  return {
+    status: Number(results.some(({ status }) => status !== 0)),
+    stdout: rpk.output(stdout.replace(/^Error.* already exists.*/gm, 'TOPIC_ALREADY_EXISTS: $&')),
+    stderr: results.map((each) => each.stderr).join(''),
+  };
+}
+
 /** The lines of `kcat -L` that scripts wait for. */
 async function metadataOf(cluster: InitCluster | undefined): Promise<Answer | undefined> {
   if (cluster === undefined) return undefined;
@@ -197,7 +206,7 @@ async function metadataOf(cluster: InitCluster | undefined): Promise<Answer | un
 }
 
 /** A file of the container becomes one of this machine. Undefined if it is not known. */
-async function withoutConnection({ name, args, read }: Call): Promise<string[] | undefined> {
+export async function withoutConnection({ name, args, read }: Call): Promise<string[] | undefined> {
   const dropped = name === 'kafka-cluster' ? [...CONNECTION_FLAGS, '--config', '-c'] : CONNECTION_FLAGS;
   const words = args.flatMap((word) => (/^--[\w.-]+=/.test(word) ? word.split(/=(.*)/s, 2) : [word]));
   const kept: string[] = [];

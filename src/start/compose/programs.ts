@@ -27,7 +27,7 @@ const SUCCEEDING =
 export const OTHER_PRODUCER = /\b(kafka-(avro|protobuf|json-schema)-console-producer|(kcat|kafkacat)(?= .*-P\b))/;
 const MAX_COMMAND_CHARACTERS = 100;
 const RANDOM_UUID = 'b3R0bGEtY29tcG9zZS1pZA';
-const NO_TRACE: Trace = {
+export const NO_TRACE: Trace = {
   server: undefined,
   calls: [],
   skipped: [],
@@ -37,10 +37,10 @@ const NO_TRACE: Trace = {
 };
 const ENTRY_POINT = /^\/(__cacert_|opt\/bitnami\/scripts\/kafka\/)?entrypoint\.sh$/;
 
-export const isRedpandaImage = ({ image }: Service): boolean =>
+export const isRedpandaImage = ({ image }: Pick<Service, 'image'>): boolean =>
   /(^|\/)(redpandadata|vectorized)\/redpanda([:@]|$)/.test(image);
 
-const startsServer = ({ name, path, args }: Call): boolean =>
+export const startsServer = ({ name, path, args }: Call): boolean =>
   /^(kafka|zookeeper)-server-start$/.test(name) ||
   START_SCRIPT.test(path) ||
   (/^(rpk|redpanda)$/.test(name) && /^(redpanda )?start\b/.test(args.join(' ')));
@@ -117,7 +117,10 @@ export async function traceOf(service: Service, words: readonly string[]): Promi
   };
 }
 
-async function serverStart({ name, args, environment, read, doubt }: Call, service: Service): Promise<ServerStart> {
+export async function serverStart(
+  { name, args, environment, read, doubt }: Call,
+  service: Service,
+): Promise<ServerStart> {
   const file = name === 'kafka-server-start' ? args.find((word) => !word.startsWith('-')) : undefined;
   const entries = Object.entries(environment).filter(([, value]) => value?.includes(UNKNOWN) === false);
   const properties = file === undefined ? undefined : (await read(file))?.replace(new RegExp(`^${UNKNOWN}$`, 'gm'), '');

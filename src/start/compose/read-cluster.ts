@@ -50,6 +50,13 @@ export interface BrokerNode extends ServiceBroker {
   readonly redpanda: Redpanda | undefined;
 }
 
+interface ClusterWishes {
+  readonly schemaRegistry: boolean;
+  readonly needsRegistry: boolean;
+  /** Whether the caller opens further ports of the containers. */
+  readonly hasOtherPorts?: boolean;
+}
+
 /** The warnings by their text, with the services that have each. */
 export type Notes = Map<string, Set<string>>;
 
@@ -66,14 +73,19 @@ const UNENFORCED_ACLS = {
 const OF_PLUMBING =
   /_(ACCESS_CONTROL_ALLOW_(ORIGIN|METHODS|HEADERS)|HOST_NAME|LISTENERS|PORT|DEBUG|BOOTSTRAP_SERVERS|KAFKA_BROKERS|ZOOKEEPER_CONNECT|SCHEMA_REGISTRY_URL|OPTS)$|_(KAFKASTORE|LOG4J|JMX)_/;
 
-export function readNodes(services: readonly Service[], options: StartOptions, environment: Variables): BrokerNode[] {
+/** @param hasAcls whether ACLs may be created */
+export function readNodes(
+  services: readonly Service[],
+  options: StartOptions,
+  environment: Variables,
+  hasAcls = services.some((each) => mainTrace(each).calls.some(({ args }) => args.includes('acl'))),
+): BrokerNode[] {
   const own = Object.fromEntries(Object.entries(environment).filter(([name]) => name.startsWith('OTTLA_')));
   const names = services.flatMap(namesOfHost);
-  const hasAcls = services.some((each) => mainTrace(each).calls.some(({ args }) => args.includes('acl')));
   const surroundings = { host: options.host, containerNames: new Set(names.map((name) => name.toLowerCase())) };
   return services.filter(isBroker).map((service) => {
     const redpanda = roleOf(service) === 'redpanda' ? readRedpanda(service) : undefined;
-    const ofAcls = redpanda !== undefined && hasAcls ? UNENFORCED_ACLS : {};
+    const ofAcls = redpanda?.hasSecurity === false && hasAcls ? UNENFORCED_ACLS : {};
     if ((service.replicas ?? '1') !== '1')
       refuse(
         service.name,
@@ -103,7 +115,7 @@ export function readCluster(
   clients: readonly Service[],
   taken: Set<string>,
   notes: Notes,
-  { schemaRegistry, needsRegistry }: { readonly schemaRegistry: boolean; readonly needsRegistry: boolean },
+  { schemaRegistry, needsRegistry, hasOtherPorts }: ClusterWishes,
 ): Omit<ComposeCluster, 'volumeFolder'> & Pick<InitCluster, 'registry'> {
   const [first] = nodes as readonly [BrokerNode];
   const hasZooKeeper = first.given.has(ZOOKEEPER);
@@ -122,7 +134,9 @@ export function readCluster(
     taken.add(service.name);
     const closed = service.ports.map(({ port }) => port).filter((port) => ![0, registryPort, proxyPort].includes(port));
     const ofPorts =
-      closed.length === 0 ? [] : [`nothing listens on these published ports: ${listed(closed, MAX_LISTED)}`];
+      closed.length === 0 || hasOtherPorts === true
+        ? []
+        : [`nothing listens on these published ports: ${listed(closed, MAX_LISTED)}`];
     for (const text of [...unsetNotes(service), ...node.notes, ...(redpanda?.notes ?? []), ...ofPorts])
       note(notes, service, text);
     const id =
@@ -158,9 +172,18 @@ export function readCluster(
     ...{ brokers, clusterId: first.clusterId, release, registry, registryPort, proxyPort, describe },
     proxyOrigins: proxy?.service.environment[HTTP_SERVICES.proxy.prefix + ORIGINS]?.match(/[^\s,]+/g)?.map(originOf),
     topics: nodes.flatMap((each) => each.topics),
-    users: nodes.flatMap((each) => each.users),
+    users: nodes.flatMap((each) => [...each.users, ...(each.redpanda?.users ?? [])]),
     compatibility: registry && compatibilityOf(registry.service),
   };
+}
+
+/** The note about the variables of a schema registry or an HTTP proxy, if it needs one. */
+export function unreadVariables({ environment }: Service, role: 'registry' | 'proxy'): string[] {
+  const unread = Object.keys(environment).filter(
+    (name) =>
+      name.startsWith(HTTP_SERVICES[role].prefix) && !OF_PLUMBING.test(name) && !COMPATIBILITY_VARIABLES.includes(name),
+  );
+  return unread.length === 0 ? [] : [`these variables have no effect: ${unread.join(', ')}`];
 }
 
 const originOf = (text: string): string =>
@@ -179,21 +202,17 @@ function httpService(
   notes: Notes,
   isNeeded: boolean,
 ): { readonly service: Service; readonly port: number; readonly ports: readonly number[] } | undefined {
-  const { prefix, port: usual } = HTTP_SERVICES[role];
+  const { port: usual } = HTTP_SERVICES[role];
   const published = (service: Service, targets: readonly number[]): number | undefined =>
     targets.map((target) => publishedAs(service, target)).findLast((each) => each !== undefined)?.port ??
     (isNeeded && targets.length > 0 ? 0 : undefined);
   for (const service of clients.filter((each) => roleOf(each) === role && !taken.has(each.name))) {
-    const { environment } = service;
     const owner = clients.concat(broker.service).find(({ name }) => service.networkMode === `service:${name}`);
     const targets = httpPortsOf(service, role);
     const port = published(owner ?? service, targets);
     if (port === undefined) continue;
     taken.add(service.name);
-    const unread = Object.keys(environment).filter(
-      (name) => name.startsWith(prefix) && !OF_PLUMBING.test(name) && !COMPATIBILITY_VARIABLES.includes(name),
-    );
-    if (unread.length > 0) note(notes, service, `these variables have no effect: ${unread.join(', ')}`);
+    for (const text of unreadVariables(service, role)) note(notes, service, text);
     return {
       service: { ...service, aliases: [...service.aliases, ...(owner?.aliases ?? [])] },
       port,

@@ -1,12 +1,16 @@
-/** Turns the flags and variables of `redpanda start` into the variables of a Kafka image. */
+/** Turns the flags, variables and files of `redpanda start` into the settings of a Kafka image. */
 import { splitList } from '../../config/index.ts';
-import { mainTrace } from './programs.ts';
+import type { ScramUser } from '../settings/index.ts';
+import { mainTrace, NO_TRACE } from './programs.ts';
+import { readRedpandaFiles, securityOf, type RedpandaFiles } from './redpanda-files.ts';
 import type { Service } from './file/service.ts';
 
 /** Flags for Redpanda's own runtime and for the links between its nodes. */
 const HARMLESS =
   /^(smp|memory|reserve-memory|overprovisioned|check|mode|(default-)?(logger-)?log-level|unsafe-bypass-fsync|lock-memory|seeds|(advertise-)?rpc-addr|advertise-pandaproxy-addr)$/;
+const OF_SECURITY = /^(enable_sasl|kafka_enable_authorization|superusers|admin_api_require_auth)$/;
 const CONFIGS = new Map([
+  ['node_id', 'KAFKA_NODE_ID'],
   ['auto_create_topics_enabled', 'KAFKA_AUTO_CREATE_TOPICS_ENABLE'],
   ['default_topic_partitions', 'KAFKA_NUM_PARTITIONS'],
   ['default_topic_replications', 'KAFKA_DEFAULT_REPLICATION_FACTOR'],
@@ -25,7 +29,11 @@ export interface Redpanda {
   /** Ports in the container. */
   readonly registryPorts: readonly number[];
   readonly proxyPorts: readonly number[];
+  readonly admin: RedpandaFiles['admin'] & { readonly superUsers: readonly string[] | undefined };
   readonly hasSeeds: boolean;
+  /** Whether it has SASL or enforces ACLs. */
+  readonly hasSecurity: boolean;
+  readonly users: readonly ScramUser[];
   readonly notes: readonly string[];
 }
 
@@ -46,21 +54,28 @@ export function readRedpanda(service: Service): Redpanda {
   const line = args.join(' ').replace(/["'\\]/g, '');
   const environment: Record<string, string> = {};
   const given = new Map<string, string[]>();
-  const unread = [...service.mounts.keys()].filter((path) => path.startsWith('/etc/redpanda'));
+  const files = readRedpandaFiles(service);
+  const settings = new Map(files.settings);
+  const unread = [...files.unread];
   for (const [, flag = '', value = ''] of line.matchAll(/--([\w-]+)(?:[=\s]+(?!--)(\S+))?/g)) {
     const [config = '', setting = ''] = value.replace(/^redpanda\./, '').split('=');
-    const variable = flag === 'set' ? CONFIGS.get(config) : undefined;
     if (ADDRESSES.has(flag)) given.set(flag, [...(given.get(flag) ?? []), ...splitList(value)]);
-    else if (variable !== undefined) environment[variable] = setting;
-    else if (flag === 'node-id') environment['KAFKA_NODE_ID'] = value;
-    else if (!HARMLESS.test(flag)) unread.push(flag === 'set' ? config : `--${flag}`);
+    else if (flag === 'set') settings.set(config, setting);
+    else if (flag === 'node-id') settings.set('node_id', value);
+    else if (!HARMLESS.test(flag)) unread.push(`--${flag}`);
+  }
+  for (const [config, setting] of settings) {
+    const variable = CONFIGS.get(config);
+    if (variable !== undefined) environment[variable] = setting;
+    else if (!OF_SECURITY.test(config)) unread.push(config);
   }
   for (const [name, value] of Object.entries(variables)) {
-    if (!value || !/^(REDPANDA|RP)_/.test(name) || name === 'REDPANDA_BROKERS') continue;
+    if (!value || !/^(REDPANDA|RP)_/.test(name) || /^(REDPANDA_BROKERS|RP_BOOTSTRAP_USER)$/.test(name)) continue;
     const flag = flagOf(name);
     if (ADDRESSES.has(flag)) given.set(flag, given.get(flag) ?? splitList(value));
     else if (!HARMLESS.test(flag)) unread.push(name);
   }
+  for (const [flag, ofFile] of files.addresses) if (!given.has(flag) && ofFile.length > 0) given.set(flag, ofFile);
   const addresses = (flag: string): string =>
     (given.get(flag) ?? [''])
       .map((each) => (each.includes('://') ? each : `PLAINTEXT://${each}`))
@@ -72,12 +87,20 @@ export function readRedpanda(service: Service): Redpanda {
     ? addresses('advertise-kafka-addr')
     : listeners.replace(/\/\/[^,]*:/g, '//127.0.0.1:');
   const names = splitList(listeners).map((each) => each.replace(/:.*/, ''));
-  environment['KAFKA_LISTENER_SECURITY_PROTOCOL_MAP'] = names.map((name) => `${name}:PLAINTEXT`).join();
+  const registryPorts = portsIn(addresses('schema-registry-addr'));
+  const { configs, hasSecurity, superUsers } = securityOf(service, names, registryPorts, files, settings);
+  const overrides = [...configs].flatMap((config) => ['--override', config.join('=')]);
+  const server = { name: 'rpk', args: overrides, environment, properties: undefined };
+  const [, user, password = '', mechanism] =
+    /^([^:]+):(.*?)(?::(SCRAM-SHA-(?:256|512)))?$/.exec(variables['RP_BOOTSTRAP_USER'] ?? '') ?? [];
   return {
-    service: { ...service, environment, program: [], trace: undefined },
-    registryPorts: portsIn(addresses('schema-registry-addr')),
+    service: { ...service, environment, program: [], trace: { ...NO_TRACE, server } },
+    registryPorts,
     proxyPorts: portsIn(addresses('pandaproxy-addr')),
-    hasSeeds: line.includes('--seeds') || Boolean(variables['REDPANDA_SEEDS']),
+    admin: { ...files.admin, superUsers: settings.get('admin_api_require_auth') === 'true' ? superUsers : undefined },
+    hasSeeds: line.includes('--seeds') || Boolean(variables['REDPANDA_SEEDS']) || files.hasSeeds,
+    hasSecurity,
+    users: user ? [{ user, password, mechanism: mechanism === 'SCRAM-SHA-512' ? mechanism : 'SCRAM-SHA-256' }] : [],
     notes: unread.length === 0 ? [] : [`these settings of Redpanda have no effect: ${unread.join(', ')}`],
   };
 }

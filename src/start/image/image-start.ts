@@ -68,6 +68,10 @@ export function openImage(
 export const clusterFolderNotes = (folder: string, { dataDir }: StartOptions, variables: Variables): string[] =>
   folderNotes([folder], thisContainer(variables), dataDir !== undefined || namesFolder(variables));
 
+export const startedLine = (nodeId: number): string =>
+  `For tools that wait for the log of Apache Kafka: [KafkaServer id=${nodeId}] started (kafka.server.KafkaServer); ` +
+  `Transitioning from RECOVERY to RUNNING; [KafkaRaftServer nodeId=${nodeId}] Kafka Server started (kafka.server.KafkaRaftServer)\n`;
+
 /** An advertised PLAINTEXT address that other containers can use, preferably that for brokers. Empty if there is none. */
 function addressForContainers({ config, listeners }: NodeSettings): string {
   const usable = listeners.flatMap(({ name, securityProtocol, advertised }) =>
@@ -169,10 +173,7 @@ export class ImageStart {
     const id = settings.config.get('node.id');
     const brokers = broker === undefined ? [] : [broker];
     writeImageState(this.#variables, settings, brokers, { fs: diskFileSystem, logger: this.#logger });
-    process.stdout.write(
-      `For tools that wait for the log of Apache Kafka: [KafkaServer id=${id}] started (kafka.server.KafkaServer); ` +
-        'Transitioning from RECOVERY to RUNNING; Kafka Server started\n',
-    );
+    process.stdout.write(startedLine(id));
     const zooKeepers = this.#given.get('zookeeper.connect');
     if (zooKeepers === undefined || broker === undefined) return;
     const self = { id, host: hostname(), address: addressForContainers(settings) };

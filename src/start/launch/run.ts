@@ -12,6 +12,7 @@ import { openEvidence, saveEvidence } from './ending/evidence.ts';
 import { readyMessage } from './ending/ready-message.ts';
 import { reportTurbulence } from './ending/report-turbulence.ts';
 import type { Start } from './plan/read-start.ts';
+import { startContainersServer } from './containers-server.ts';
 import { launch } from './launch.ts';
 import type { StartOptions } from '../settings/index.ts';
 import { exitWith, isUserError, isVerbose, Stopping, temporaryFolder, UserCommand } from '../process/index.ts';
@@ -43,10 +44,15 @@ async function run(start: Start, words: readonly string[], testKit: TestKit): Pr
   Reflect.deleteProperty(process.env, RUN_VARIABLE);
   const isOfFile = given.fromFile?.includes('compose') === true;
   const service = isOfFile || given.port === 0 || given.cell !== undefined ? undefined : await runningCompose(start);
+  const surrounding = surroundingOf(given);
+  const outer = { ...inherited, [RUN_VARIABLE]: JSON.stringify(surrounding) };
+  const containers = given.containers && (await startContainersServer(given, outer));
+  const env = { ...outer, ...containers?.variables };
   if (service !== undefined)
-    return new Stopping(silentLogger, true).follow(startCommand(words, given, inherited, service).command, (code) =>
-      endFaults(service).then(() => code),
-    );
+    return new Stopping(silentLogger, true).follow(startCommand(words, given, env, service), async (code) => {
+      await containers?.stop();
+      return endFaults(service).then(() => code);
+    });
   const { evidence } = given;
   const options = {
     ...given,
@@ -58,33 +64,37 @@ async function run(start: Start, words: readonly string[], testKit: TestKit): Pr
     if (isVerbose(options)) process.stderr.write(readyMessage(ready));
     else for (const line of ready.compose?.lines ?? []) process.stderr.write(`ottla: ${line}\n`);
     const report = running.watchFindings?.(options, running.further);
-    const { command, folder } = startCommand(words, options, inherited, {
+    const command = startCommand(words, options, env, {
       ...runAddresses(plan, running),
       ...listenersOf(running),
     });
     stopping.follow(command, async (code) => {
-      const ofTests = await readTestBrokerReports(folder);
+      await containers?.stop();
+      const ofTests = await readTestBrokerReports(surrounding.folder);
       if (evidence !== undefined) await saveEvidence(evidence, running);
       return reportTurbulence(running, ofTests, (await report?.(code, ofTests)) ?? code, options.cell);
     });
   });
 }
 
-/** Also returns the folder that gets the reports of the brokers which the command starts. */
+/** Its folder gets the reports of the brokers which the command starts. */
+function surroundingOf({ as, strict, turbulence, cell, countsFolder }: StartOptions): SurroundingRun {
+  const folder = temporaryFolder();
+  diskFileSystem.makeDirectory(folder);
+  return { folder, as, strict, turbulence, cell, countsFolder };
+}
+
 function startCommand(
   words: readonly string[],
-  { compose, port, clientVariables: setsVariables = true, as, strict, turbulence, cell, countsFolder }: StartOptions,
+  { compose, port, clientVariables: setsVariables = true }: StartOptions,
   inherited: NodeJS.ProcessEnv,
   addresses: ClientAddresses & Listeners,
-): { readonly command: UserCommand; readonly folder: string } {
+): UserCommand {
   const ours = clientVariables(inherited, addresses);
   const { variables, warnings } =
     compose === undefined || port === 0
       ? { variables: ours, warnings: [] }
       : withOwnVariables(ours, inherited, addresses);
   for (const warning of warnings) process.stderr.write(`ottla: ${warning}\n`);
-  const surrounding: SurroundingRun = { folder: temporaryFolder(), as, strict, turbulence, cell, countsFolder };
-  diskFileSystem.makeDirectory(surrounding.folder);
-  const env = { ...(setsVariables ? variables : inherited), [RUN_VARIABLE]: JSON.stringify(surrounding) };
-  return { command: new UserCommand(words, env), folder: surrounding.folder };
+  return new UserCommand(words, setsVariables ? variables : inherited);
 }

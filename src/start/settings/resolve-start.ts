@@ -113,6 +113,7 @@ function refuseLoneFlags(flags: StartFlags): void {
   const { compose, withServices, brokerPort } = flags;
   if (withServices === true && compose === undefined) refuse('--with-services', 'needs --compose');
   if (flags.signIn === 'none' && flags.secure !== undefined) refuse('--secure', 'cannot be used with the sign-in none');
+  if (flags.kafkaImage !== undefined && flags.containers !== true) refuse('--kafka-image', 'needs --containers');
   if (flags.build === true && withServices !== true) refuse('--build', 'needs --with-services');
   if (brokerPort !== undefined && (flags.control === undefined || brokerPort.length !== flags.brokers))
     refuse('--broker-port', 'needs --control, and must be given once for each of --brokers');
@@ -149,6 +150,8 @@ function withDefaultsOfRun(flags: StartFlags): StartFlags {
     ...(compose === undefined && schemaRegistry && !config.has(registryConfigs.listener) && { schemaRegistryPort: 0 }),
     control: LOCAL_CONTROL,
     ...flags,
+    // They could override the addresses that a suite gets from its containers.
+    ...(flags.containers && (compose ?? flags.contents ?? flags.topics) === undefined && { clientVariables: false }),
     auditLog: flags.auditLog !== false && isVerbose(flags),
     metrics: flags.metrics && (metricsPort !== undefined || config.has(metricsConfigs.listener)),
     console: flags.console !== false && (flags.consolePort ?? flags.consoleHost) !== undefined,

@@ -183,6 +183,10 @@ export interface KitFlags extends FindingFlags {
   readonly cell?: CellOfRun;
   /** Gets the counts of requests and errors, for `--coverage`. */
   readonly countsFolder?: string | undefined;
+  /** Whether `ottla run` serves the Docker Engine API. */
+  readonly containers?: true;
+  /** Ottla's image in the user's engine. */
+  readonly kafkaImage?: string;
 }
 
 interface TestClusterFlags {

@@ -1,5 +1,5 @@
 /** `ottla start --control`: a test broker or cluster with an HTTP API. */
-import { systemClock, systemRandom } from '../../base/index.ts';
+import { assert, systemClock, systemRandom } from '../../base/index.ts';
 import { HttpListener } from '../../adapters/http/index.ts';
 import { likeBroker } from '../../broker/index.ts';
 import type { ControlEndpoint } from '../../start/settings/index.ts';
@@ -42,6 +42,13 @@ export async function startControlled(
   const running = await withControl(kit, endpoint, pendingWarnings, settings.isKept);
   kits.set(running, kit);
   return running;
+}
+
+/** For the brokers of `startControlled`. */
+export function kitOf(running: RunningBrokers): Kit {
+  const kit = kits.get(running);
+  assert(kit !== undefined, 'the test kit has started the brokers');
+  return kit;
 }
 
 /** The cluster for one run of `ottla hunt`, with a control API on a free port. */

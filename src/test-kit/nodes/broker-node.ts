@@ -76,6 +76,11 @@ export class BrokerNode {
     return this.#settings;
   }
 
+  /** For the next start. */
+  set settings(settings: NodeSettings) {
+    this.#settings = settings;
+  }
+
   /** The cluster id and the addresses at the last start. */
   get identity(): BrokerIdentity {
     assert(this.#identity !== undefined, 'the broker has started once');

@@ -1,5 +1,5 @@
 import { assert, holdProcess, Sequence, systemClock } from '../../base/index.ts';
-import type { Broker } from '../../broker/index.ts';
+import type { Broker, NodeSettings } from '../../broker/index.ts';
 import { inProcessTransport, type Client, type Producer } from '../../client/index.ts';
 import { formatUrl } from '../../adapters/http/index.ts';
 import { TEST_CONTROLLER } from '../../start/launch/index.ts';
@@ -33,7 +33,7 @@ export interface SavedNodes {
 /** The nodes of a test: one that is broker and controller, or any number of brokers with separate controllers. */
 export class Nodes implements ClusterAccess {
   readonly settings: KitSettings;
-  readonly brokerNodes: readonly BrokerNode[];
+  brokerNodes: readonly BrokerNode[];
   readonly first: BrokerNode;
   readonly client: Client = helperClient(inProcessTransport(() => this.brokers(), THIS_BROKER));
   /** Real time plus all advances. */
@@ -49,6 +49,7 @@ export class Nodes implements ClusterAccess {
   readonly #schemaIds: HighestIds = new Map();
   readonly #store: MemoryStore | undefined;
   readonly #steps = new Sequence();
+  readonly #newBroker: (settings: NodeSettings) => BrokerNode;
   #registryPort: number | undefined;
   /** The broker that serves the schema registry, for as long as it is available. */
   #preferred: Broker | undefined;
@@ -69,20 +70,19 @@ export class Nodes implements ClusterAccess {
       });
     this.#store = hasMemoryStore(settings) ? new MemoryStore(systemClock) : undefined;
     if (this.#store !== undefined) this.#store.fault = (operation) => hooks.storeFaultOf(operation);
-    this.brokerNodes = settings.brokers.map(
-      (own) =>
-        new BrokerNode(own, {
-          kit: settings,
-          hooks,
-          time: this.clock,
-          network: this.#controllers && this.#network,
-          objectStore: this.#store,
-          schemaIds: this.#controllers && this.#schemaIds,
-          onStarted: (broker) => void clearLogs(broker, this.#cleared),
-          reportEnded: async (nodeId) => this.#controllers?.brokerEnded(nodeId) ?? true,
-          onChanged: () => this.#changed(),
-        }),
-    );
+    this.#newBroker = (own) =>
+      new BrokerNode(own, {
+        kit: settings,
+        hooks,
+        time: this.clock,
+        network: this.#controllers && this.#network,
+        objectStore: this.#store,
+        schemaIds: this.#controllers && this.#schemaIds,
+        onStarted: (broker) => void clearLogs(broker, this.#cleared),
+        reportEnded: async (nodeId) => this.#controllers?.brokerEnded(nodeId) ?? true,
+        onChanged: () => this.#changed(),
+      });
+    this.brokerNodes = settings.brokers.map(this.#newBroker);
     const [first] = this.brokerNodes;
     assert(first !== undefined, 'a test has a broker');
     this.first = first;
@@ -174,6 +174,13 @@ export class Nodes implements ClusterAccess {
     if (saved !== undefined) this.checkFits(saved);
     await this.#startNodes(saved);
     await this.#openRegistry();
+  }
+
+  /** Adds a stopped broker with an empty disk to a cluster, in place of one with its id. */
+  add(settings: NodeSettings): BrokerNode {
+    const node = this.#newBroker(settings);
+    this.brokerNodes = [...this.brokerNodes.filter(({ nodeId }) => nodeId !== node.nodeId), node];
+    return node;
   }
 
   /** Runs the plan's changes of a cluster's first start. */

@@ -1,4 +1,5 @@
 /** What passes between the script of a container and the programs that it calls. */
+import type { InMemoryFs } from 'just-bash/browser';
 import type { Variables } from '../../image/index.ts';
 
 /** Stands in a text for a part that only the container would know. */
@@ -19,6 +20,8 @@ export interface Call {
   readonly input: () => Buffer;
   /** Undefined for a file that is neither mounted nor written by the script. */
   readonly read: (path: string) => Promise<string | undefined>;
+  /** In a live container: its stop, or the end of a `timeout`. */
+  readonly signal?: AbortSignal;
 }
 
 export interface Answer {
@@ -26,6 +29,19 @@ export interface Answer {
   /** Undefined if only the status is known. */
   readonly stdout?: string;
   readonly stderr?: string;
+  /** In a live container: the program has started a server, and does not end. */
+  readonly isServer?: boolean;
+}
+
+/** A container that runs in real time, and whose commands share their files. A command ends at the first thing that is unknown. */
+export interface Live {
+  readonly files: InMemoryFs;
+  readonly signal: AbortSignal;
+  readonly input: Buffer;
+  /** Gets the output at once that the script does not use. Without it, the outcome has the output. */
+  readonly print: ((output: Required<Pick<Answer, 'stdout' | 'stderr'>>) => void) | undefined;
+  /** @param isPolling whether a change of the container may end it early */
+  readonly sleep: (ms: number, signal: AbortSignal, isPolling: boolean) => Promise<void>;
 }
 
 /** Each function gives undefined for what Ottla does not have. */
@@ -35,10 +51,11 @@ export interface Programs {
   readonly request: (request: Request) => Promise<Response> | undefined;
   /** A rehearsal goes on after each unknown result. */
   readonly isRehearsal: boolean;
+  readonly live?: Live;
 }
 
 export interface Outcome {
-  /** `endless` if it was stopped at a limit. Undefined if an unknown result decides it. */
+  /** `endless` if it was stopped at a limit, or keeps a live container running. Undefined if an unknown result decides it. */
   readonly status: number | 'endless' | undefined;
   /** The last error of the shell, or else the last call, in words. */
   readonly ending?: string | undefined;
@@ -48,6 +65,8 @@ export interface Outcome {
   readonly refusal?: { readonly line: string; readonly reason: string } | undefined;
   /** The texts of all scripts that it has begun. */
   readonly scripts: readonly string[];
+  readonly stdout?: string;
+  readonly stderr?: string;
 }
 
 export const programName = (path: string): string => path.replace(/^.*\/|\.sh$/g, '');

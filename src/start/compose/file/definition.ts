@@ -85,7 +85,7 @@ export const checked = <T>(schema: Schema<T>, value: unknown, file: string, at: 
   check(schema, value, 'the file', { at, fail: (text) => refuse(file, `cannot be read as a compose file: ${text}`) });
 
 /** A path on this machine, the name of a volume, or the text of a config or secret. */
-export type Mount = { readonly path: string } | { readonly volume: string } | { readonly content: string };
+export type Mount = { readonly path: string } | { readonly volume: string } | { readonly content: string | Buffer };
 
 export const pathIn = (folder: string, path: string): string => resolve(folder, path.replace(/^~(?=\/|$)/, homedir()));
 

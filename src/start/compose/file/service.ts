@@ -1,4 +1,5 @@
 /** A service after all files are merged: what its container gets. */
+import { hash } from 'node:crypto';
 import { join, posix } from 'node:path';
 import { decodeLeniently, diskFileSystem, isFileError, MAX_PORT, writePrivateFiles } from '../../../base/index.ts';
 import { refuse, type ContainerDescription, type Variables } from '../../image/index.ts';
@@ -207,16 +208,13 @@ export function mountAt({ mounts }: Service, path: string): readonly [string, Mo
     .sort(([one], [other]) => other.length - one.length)[0];
 }
 
-const temporaryFiles = new Map<string, string>();
+let folderOfFiles: string | undefined;
 
 /** A file that only this user can read, and that is removed at the exit. */
-export function fileWith(content: string): string {
-  if (!temporaryFiles.has(content)) {
-    const folder = temporaryFolder();
-    writePrivateFiles(folder, { content });
-    temporaryFiles.set(content, join(folder, 'content'));
-  }
-  return temporaryFiles.get(content) ?? '';
+export function fileWith(content: string | Buffer): string {
+  const [folder, name] = [(folderOfFiles ??= temporaryFolder()), hash('sha256', content)];
+  if (!isAccessible(join(folder, name))) writePrivateFiles(folder, { [name]: content });
+  return join(folder, name);
 }
 
 /** Undefined if no file of this machine, config or secret is mounted there. */
@@ -230,22 +228,34 @@ export function pathOnHost(service: Service, path: string): string | undefined {
 }
 
 export function isMountedFolder(service: Service, path: string): boolean {
-  const onHost = pathOnHost(service, path);
+  const onHost = contentAt(service, path) === undefined ? pathOnHost(service, path) : undefined;
   return onHost !== undefined && isAccessible(onHost) && diskFileSystem.info(onHost)?.isDirectory === true;
 }
 
 export const workingFolderOf = ({ workingFolder, image }: Service): string =>
   workingFolder ?? (image.includes('strimzi') ? '/opt/kafka' : image.includes('confluentinc') ? '/home/appuser' : '/');
 
+function contentAt({ mounts }: Service, path: string): Buffer | undefined {
+  const mount = mounts.get(posix.resolve('/', path.trim()));
+  return mount !== undefined && 'content' in mount ? Buffer.from(mount.content) : undefined;
+}
+
 /** Undefined if no such file is mounted, or if it cannot be read or is large. */
 export function mountedText(service: Service, path: string): string | undefined {
+  const bytes = mountedBytes(service, path);
+  return bytes && decodeLeniently(bytes).replace(/\r\n/g, '\n');
+}
+
+export function mountedBytes(service: Service, path: string): Buffer | undefined {
+  const content = contentAt(service, path);
+  if (content !== undefined) return content;
   const onHost = pathOnHost(service, path);
   try {
     const info = onHost === undefined ? undefined : diskFileSystem.info(onHost);
     if (onHost === undefined || info === undefined || info.isDirectory || info.size > MAX_MOUNTED_BYTES)
       return undefined;
     // Devices and pipes have no size, and may have no end.
-    return info.size === 0 ? '' : decodeLeniently(diskFileSystem.readFile(onHost)).replace(/\r\n/g, '\n');
+    return info.size === 0 ? Buffer.alloc(0) : diskFileSystem.readFile(onHost);
   } catch (error) {
     if (!isFileError(error)) throw error;
     return undefined;

@@ -58,6 +58,12 @@ export class CallSites {
   readonly waits: Wait[] = [];
   readonly functions = new Map<string, Site[]>();
   readonly #associative = new Set<unknown>();
+  readonly #hasLog: boolean;
+
+  /** @param hasLog whether output that is not used goes to a log at once */
+  constructor(hasLog: boolean) {
+    this.#hasLog = hasLog;
+  }
 
   /** Changes the script. @param file the value of BASH_SOURCE */
   rewrite(script: Script, file: string, loader?: Site): Site[] {
@@ -130,7 +136,8 @@ export class CallSites {
     const [target] = redirections
       .filter(({ fd, operator }) => (fd ?? 1) === 1 && operator.includes('>'))
       .map((each) => (each.target.type === 'Word' ? textOf(each.target) : ''));
-    const use = { ...outer, output: target === undefined ? outer.output : !/^(\/dev\/\w+|2)$/.test(target) };
+    const unused = this.#hasLog ? /^(\/dev\/std\w+|2)$/ : /^(\/dev\/\w+|2)$/;
+    const use = { ...outer, output: target === undefined ? outer.output : !unused.test(target) };
     this.#visit(redirections, outer);
     if (command.type === 'SimpleCommand') this.#simple(command, use, isPiped);
     else if (command.type === 'FunctionDef') {
@@ -181,7 +188,8 @@ export class CallSites {
     // The form of these depends on the values of their arguments.
     const hasNumbers = /^((\[|test) .* -(eq|ne|[lg][te]) |printf .*%\d*d)/.test(text);
     const leavesFile = first === 'return' && use.loader !== undefined;
-    const isPlain = (BUILT_IN.has(first) && !reads && !hasNumbers && !leavesFile) || text === 'exec';
+    const logs = this.#hasLog && /^(echo|printf)$/.test(first);
+    const isPlain = (BUILT_IN.has(first) && !reads && !hasNumbers && !leavesFile && !logs) || text === 'exec';
     if (name === null || isPlain) return;
     const hasInput = isPiped || redirections.some(({ fd, operator }) => (fd ?? 0) === 0 && operator.startsWith('<'));
     const loaded = group();

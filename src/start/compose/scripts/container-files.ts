@@ -7,11 +7,16 @@ import { UNKNOWN } from '../file/calls.ts';
 
 const MAX_BYTES = 256 * 1024 * 1024;
 const KAFKA_PROGRAM = /^\/(usr|opt\/kafka|opt\/bitnami\/kafka)\/bin\/kafka-[\w-]+(\.sh)?$/;
-const SOCKET = /^\/dev\/tcp\/[^/]+\/\d+$/;
+const SOCKET = /^\/dev\/tcp\/([^/]+)\/(\d+)$/;
 const NOT_OF_IMAGE = /^\/(tmp|dev|proc)(\/|$)|\/bin(\/|$)/;
 
-/** @param onUnknown gets the path of a file that the image or another container may have */
-export function containerFiles(service: Service, onUnknown: (path: string) => void): InMemoryFs {
+/** A live container knows its files and its ports. */
+type Knowledge =
+  | { readonly isOpen: (host: string, port: number) => boolean }
+  /** Gets the path of a file that the image or another container may have. */
+  | { readonly onUnknown: (path: string) => void };
+
+export function containerFiles(service: Service, knowledge: Knowledge): InMemoryFs {
   const files = new InMemoryFs({}, { maxTotalBytes: MAX_BYTES });
   const seen = new Set(['/']);
   const listed = new Set<string>();
@@ -26,18 +31,23 @@ export function containerFiles(service: Service, onUnknown: (path: string) => vo
   }
 
   async function prepare(method: string, path: string): Promise<void> {
+    const [, host, port] = SOCKET.exec(path) ?? [];
+    if (host !== undefined && 'isOpen' in knowledge && !knowledge.isOpen(host, Number(port)))
+      throw new Error(`${path}: Connection refused`);
     copy(path);
-    const onHost = pathOnHost(service, path);
+    const mount = mountAt(service, path)?.[1];
+    const onHost = mount !== undefined && 'path' in mount ? pathOnHost(service, path) : undefined;
     if (method.startsWith('readdir') && onHost !== undefined && !listed.has(path)) {
       listed.add(path);
       for (const name of thisContainer({}).list(onHost)) copy(posix.join(path, name));
     }
-    if ((await files.exists(path)) || path.startsWith('/dev/')) return;
+    if ('isOpen' in knowledge || (await files.exists(path)) || path.startsWith('/dev/')) return;
     // A mounted file that was not copied is too large, or cannot be read.
     if (onHost !== undefined && !thisContainer({}).hasFile(onHost)) return;
     const isRead = method.startsWith('readFile');
     const isOfOthers = service.isBuilt || mountAt(service, path) !== undefined;
-    if (isRead || (isOfOthers && /^(exists|l?stat|readdir)/.test(method) && !NOT_OF_IMAGE.test(path))) onUnknown(path);
+    if (isRead || (isOfOthers && /^(exists|l?stat|readdir)/.test(method) && !NOT_OF_IMAGE.test(path)))
+      knowledge.onUnknown(path);
     if (isRead) files.writeFileSync(path, `${UNKNOWN}\n`);
   }
 
@@ -56,6 +66,8 @@ export function containerFiles(service: Service, onUnknown: (path: string) => vo
       if (/Sync$|^(resolvePath|getAllPaths)$/.test(method)) return member.bind(files);
       return async (path: string, ...rest: unknown[]) => {
         await prepare(method, posix.resolve('/', path));
+        // Otherwise the mounted file would later replace the new one.
+        if (/^(mv|cp)$/.test(method)) copy(posix.resolve('/', String(rest[0])));
         return member.call(files, path, ...rest);
       };
     },

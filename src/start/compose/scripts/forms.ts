@@ -17,7 +17,7 @@ const OF_SHELL = `
   :\n true\n false\n echo\n cd\n shift\n exit\n return\n break\n continue\n wait\n export\n unset\n readonly -a
   local -a -r\n declare -a -A -r\n read -r -a= -u= -d=\n mapfile -t\n readarray -t\n let x++ x+=x x=x+x\n printf %s %d %b %% %.
   set -e -u -x -a -E -o +e +u +x +a +o -- errexit errtrace nounset pipefail xtrace\n shopt -s nullglob
-  test -z -n -e -f -d -s -r -x -t -v -a -o -eq -ne -lt -le -gt -ge = == != =~`;
+  test -z -n -e -f -d -s -r -w -x -t -v -a -o -eq -ne -lt -le -gt -ge = == != =~`;
 const OF_UTILITIES = `
   cat\n ls -N\n mkdir -p\n mktemp -d\n touch\n rm -r -f\n cp -r\n mv -f\n pwd -P\n readlink -f\n basename\n dirname
   printenv\n tee -a\n uniq\n expr\n seq -w

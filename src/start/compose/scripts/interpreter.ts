@@ -11,11 +11,13 @@ import {
 import { shellWord } from '../../../base/index.ts';
 import { workingFolderOf, type Service } from '../file/service.ts';
 import { CallSites, type Site } from './call-sites.ts';
-import { programName, SHELL, UNKNOWN, WRAPPER, type Outcome, type Programs } from '../file/calls.ts';
+import { programName, SHELL, UNKNOWN, WRAPPER, type Live, type Outcome, type Programs } from '../file/calls.ts';
 import { containerFiles } from './container-files.ts';
 import { BUILT_IN, formsOfCall, NUMBER, refusalOf, UTILITIES } from './forms.ts';
 import type { Script } from './syntax.ts';
 import { readsInput, runUtility, xargsCommands } from './utilities.ts';
+
+export { containerFiles };
 
 /** What a program gets from its caller. */
 interface Process {
@@ -56,6 +58,21 @@ __restore_errexit() { case $__options in *errexit*) set -e ;; esac; }
 __end_job() { __jobs[\${__job:-0} + 1]=$?; __job=$((\${__job:-0} + 1)); __restore_errexit; }
 wait() { local __id __ended=0; for __id in "$@"; do __ended=\${__jobs[$__id]:-127}; done; return "$__ended"; }
 __exec() { __call "$@"; exit; }`;
+/** A job whose server goes on has the status `server`, for which `wait` does not return. */
+const LIVE_PRELUDE = `${PRELUDE}
+__begin_job() { __options=$SHELLOPTS; set +e; /bin/__job_begins; }
+__end_job() { local __ended=$?; /bin/__job_ends || __ended=server
+  __job=$((\${__job:-0} + 1)); __jobs[$__job]=$__ended; __restore_errexit; }
+wait() { local __id __ended=0; if [ $# = 0 ]; then case "\${__jobs[*]-}" in *server*) __ended=server ;; esac; fi
+  for __id in "$@"; do __ended=\${__jobs[$__id]:-127}; if [ $__ended = server ]; then break; fi; done
+  if [ $__ended = server ]; then /bin/__program sleep infinity; fi; return "$__ended"; }`;
+const LOGGING_PRELUDE = `${LIVE_PRELUDE}
+echo() { builtin echo "$@" | /bin/__log; }
+printf() { builtin printf "$@" | /bin/__log; }`;
+const MS_PER_UNIT: Readonly<Record<string, number>> = { m: 60_000, h: 3_600_000, d: 86_400_000 };
+/** The longest delay of a timer. */
+const MAX_SLEEP_MS = 2 ** 31 - 1;
+const TIMED_OUT = 124;
 
 export const interpret = (service: Service, words: readonly string[], programs: Programs): Promise<Outcome> =>
   new Container(service, programs).run(words);
@@ -64,8 +81,13 @@ class Container {
   readonly #service: Service;
   readonly #programs: Programs;
   readonly #files: InMemoryFs;
-  readonly #sites = new CallSites();
+  readonly #live: Live | undefined;
+  readonly #sites: CallSites;
   readonly #end = new AbortController();
+  /** Ends the running programs. */
+  #signal: AbortSignal;
+  /** Whether each of the open background jobs has started a server. */
+  readonly #jobs: boolean[] = [];
   readonly #skipped = new Set<string>();
   readonly #scripts = new Set<string>();
   /** The site of the latest call, after those that have led to it. */
@@ -85,31 +107,47 @@ class Container {
   constructor(service: Service, programs: Programs) {
     this.#service = service;
     this.#programs = programs;
-    this.#files = containerFiles(service, (path) => {
+    const live = (this.#live = programs.live);
+    this.#sites = new CallSites(live?.print !== undefined);
+    this.#signal = live === undefined ? this.#end.signal : AbortSignal.any([this.#end.signal, live.signal]);
+    const onUnknown = (path: string): void => {
       if (!this.#ignoresFiles) this.#unknown('file', `needs ${path}, which is not mounted`);
-    });
+    };
+    this.#files = live?.files ?? containerFiles(service, { onUnknown });
   }
 
   async run(words: readonly string[]): Promise<Outcome> {
     const { environment, hostname, name } = this.#service;
     const env = { PATH, HOSTNAME: hostname ?? name, ...environment };
     this.#line = words.join(' ');
-    const { exitCode, stderr } = await this.#start(words, {
+    const { exitCode, stdout, stderr } = await this.#start(words, {
       cwd: workingFolderOf(this.#service),
       env,
-      stdin: () => '',
+      stdin: () => this.#live?.input.toString('latin1') ?? '',
     });
     // An error of the shell itself, such as an unset variable, can come before the next call.
     const ending =
       /^bash: (.*)\n$/m.exec(stderr.slice(stderr.lastIndexOf('\n', stderr.length - 2) + 1))?.[1] ??
       (this.#lastLine && `its last call was ${this.#lastLine}`);
-    return { status: exitCode, ending, ...this.#outcome, skipped: [...this.#skipped], scripts: [...this.#scripts] };
+    const [skipped, scripts] = [[...this.#skipped], [...this.#scripts]];
+    return { status: exitCode, ending, ...this.#outcome, skipped, scripts, stdout, stderr };
   }
 
   #stop(status: Outcome['status'], reason?: string, line = this.#stack.at(-1)?.line ?? this.#line): ExecResult {
     this.#outcome ??= { status, refusal: reason === undefined ? undefined : { line, reason } };
     this.#end.abort();
     return SUCCESS;
+  }
+
+  /** For a program that keeps a container running. */
+  #stay(): ExecResult {
+    return this.#stop(this.#live === undefined ? 0 : 'endless');
+  }
+
+  #logged(result: ExecResult): ExecResult {
+    if (this.#live?.print === undefined || this.#stack.some(({ output }) => output)) return result;
+    if (!this.#signal.aborted) this.#live.print(result);
+    return { ...result, stdout: '', stderr: '' };
   }
 
   /** @param inLoops whether the earlier commands of a running loop count */
@@ -123,6 +161,7 @@ class Container {
 
   /** Stops the script if it uses what is unknown, and refuses it if a change can follow. */
   #unknown(what: 'output' | 'result' | 'file', reason: string): ExecResult {
+    if (this.#live !== undefined) return this.#stop(undefined, reason);
     const site = this.#stack.at(-1);
     const isStatusUsed = this.#isStrict || this.#stack.findLast(({ status }) => status !== 'caller')?.status === true;
     const isUsed = what === 'file' || this.#stack.some(({ output }) => output) || (what === 'result' && isStatusUsed);
@@ -170,7 +209,7 @@ class Container {
     if (name === 'xargs') return this.#xargs(args, process);
     if (name === 'trap') return this.#trap(args);
     if (name === 'hostname' && args.length === 0) return { ...SUCCESS, stdout: `${process.env['HOSTNAME']}\n` };
-    if (name === 'sleep') return args[0]?.startsWith('inf') === true ? this.#stop(0) : this.#sleep();
+    if (name === 'sleep') return args[0]?.startsWith('inf') === true ? this.#stay() : this.#sleep(args[0]);
     const folders = path.includes('/') ? [''] : (process.env['PATH'] ?? PATH).split(':');
     for (const file of folders.map((folder) => posix.join(folder, path))) {
       const text = await this.#read(file, process.cwd);
@@ -184,19 +223,27 @@ class Container {
     const passed = [...args, writesRecords ? input().toString() : ''].join();
     if (!this.#programs.isRehearsal && UNDECODED.test(passed)) this.#stop(undefined, GARBLED);
     if (!this.#programs.isRehearsal && hasRoundedNumber(args.join(' '))) this.#stop(undefined, TOO_LARGE);
-    if (this.#end.signal.aborted) return SUCCESS;
+    if (this.#signal.aborted) return SUCCESS;
     const answer = await this.#programs.run({
-      ...{ name, path, args, environment: process.env, input, doubt: this.#doubt },
+      ...{ name, path, args, environment: process.env, input, doubt: this.#doubt, signal: this.#signal },
       read: (file) => this.#read(file, process.cwd),
     });
     if (answer === undefined) return this.#unknown('result', `needs the result of ${name}, which Ottla cannot run`);
+    if (answer.isServer === true && this.#jobs.fill(true).length === 0) return this.#stay();
     const { status, stderr = '' } = answer;
     const stdout =
       answer.stdout ?? this.#unknown('output', `needs the output of ${name}, which Ottla does not know`).stdout;
     return { stdout, stderr, exitCode: status };
   }
 
-  #sleep(): ExecResult {
+  async #sleep(time = ''): Promise<ExecResult> {
+    if (this.#live !== undefined) {
+      // A job runs before the commands that follow it.
+      if (this.#jobs.includes(false)) return this.#stop(undefined, 'waits in a background job, which Ottla cannot run');
+      this.#calls = 0;
+      await this.#live.sleep(durationMs(time), this.#signal, this.#stack.at(-1)?.mayRepeat === true);
+      return SUCCESS;
+    }
     const { isRehearsal } = this.#programs;
     // A rehearsal has no cluster, which the loop may wait for.
     if (isRehearsal) this.#endWait(this.#stack.findLast((each) => each.wait !== undefined)?.wait);
@@ -237,10 +284,23 @@ class Container {
     const count = isWait ? args.indexOf('--') + 1 || -1 : args.findIndex((word) => !WRAPPER_ARGUMENT.test(word));
     if (name === 'env' && count < 0) return this.#start(['printenv'], process);
     if (count < 0) return SUCCESS;
+    if (name === 'timeout' && this.#live !== undefined)
+      return this.#startTimed(durationMs(args[count - 1] ?? ''), args.slice(count), process);
     const own = name === 'env' ? args.slice(0, count) : [];
     if (own.some((word) => word.startsWith('-'))) return this.#unknown('file', 'has a flag of env that Ottla lacks');
     const added = Object.fromEntries(own.map((word) => word.split(/=(.*)/s, 2) as [string, string]));
     return this.#start(args.slice(count), { ...process, env: { ...process.env, ...added } });
+  }
+
+  async #startTimed(ms: number, words: readonly string[], process: Process): Promise<ExecResult> {
+    const [outer, limit] = [this.#signal, new AbortController()];
+    const signal = (this.#signal = AbortSignal.any([outer, limit.signal]));
+    void this.#live?.sleep(ms, signal, false).then(() => limit.abort());
+    const result = await this.#start(words, process);
+    const exitCode = signal.aborted ? TIMED_OUT : result.exitCode;
+    limit.abort();
+    this.#signal = outer;
+    return { ...result, exitCode };
   }
 
   async #xargs(args: readonly string[], process: Process): Promise<ExecResult> {
@@ -292,7 +352,8 @@ class Container {
     const stack = this.#stack;
     this.#shells++;
     const options = { env, stdin: process.stdin(), stdinKind: 'bytes', rawScript: true } as const;
-    const { stdout, stderr, exitCode } = await bash.exec(PRELUDE, { ...options, signal: this.#end.signal });
+    const prelude = this.#live === undefined ? PRELUDE : this.#live.print ? LOGGING_PRELUDE : LIVE_PRELUDE;
+    const { stdout, stderr, exitCode } = await bash.exec(prelude, { ...options, signal: this.#signal });
     this.#shells--;
     if (exitCode === 126 && /executionLimits|limit exceeded/.test(stderr))
       this.#stop('endless', 'does not end, or grows too large');
@@ -313,7 +374,10 @@ class Container {
     };
     const commands: Record<string, Run> = {
       ...Object.fromEntries(
-        UTILITIES.map((name): [string, Run] => [name, (...given) => this.#utility(name, ...given)]),
+        UTILITIES.map((name): [string, Run] => [
+          name,
+          async (...given) => this.#logged(await this.#utility(name, ...given)),
+        ]),
       ),
       __check: ([id, status], context) => {
         enter(context, id);
@@ -332,8 +396,16 @@ class Container {
         const isBuiltIn = path === '' || isUtility(path) || BUILT_IN.has(path) || this.#sites.functions.has(path);
         return { ...SUCCESS, exitCode: Number(!isBuiltIn) };
       },
-      __program: (words, context) =>
-        this.#start(words, { cwd: context.cwd, env: context.exportedEnv ?? {}, stdin: () => bytesOf(context) }),
+      __program: async (words, context) => {
+        const process = { cwd: context.cwd, env: context.exportedEnv ?? {}, stdin: () => bytesOf(context) };
+        return this.#logged(await this.#start(words, process));
+      },
+      __log: (_, context) => {
+        enter(context);
+        return this.#logged({ ...SUCCESS, stdout: Buffer.from(bytesOf(context), 'latin1').toString() });
+      },
+      __job_begins: () => (this.#jobs.push(false), SUCCESS),
+      __job_ends: () => ({ ...SUCCESS, exitCode: Number(this.#jobs.pop()) }),
       __has_waited: ([id]) => {
         const wait = this.#sites.waits[Number(id)];
         const exitCode = Number(wait?.isOver !== true);
@@ -354,7 +426,8 @@ class Container {
       },
     };
     return new Bash({
-      ...{ fs: this.#files, cwd, env: { ...env, PWD: cwd }, executionLimits: LIMITS, defenseInDepth: false },
+      ...{ fs: this.#files, cwd, env: { ...env, PWD: cwd }, defenseInDepth: false },
+      executionLimits: { ...LIMITS, ...(this.#live && { maxExecutionTimeMs: MAX_SLEEP_MS }) },
       commands: [...UTILITIES, 'echo', 'printf', 'true', 'false'] as CommandName[],
       customCommands: Object.entries(commands).map(([name, run]) =>
         defineCommand(name, async (...given) => run(...given)),
@@ -365,8 +438,7 @@ class Container {
   }
 
   async #utility(name: string, args: readonly string[], context: ResolvedCommandContext): Promise<ExecResult> {
-    // That keeps a container running.
-    if (name === 'tail' && args.some((word) => /^-[fF]/.test(word))) return this.#stop(0);
+    if (name === 'tail' && args.some((word) => /^-[fF]/.test(word))) return this.#stay();
     const refusal = refusalOf(formsOfCall([name, ...args]));
     if (refusal !== undefined) return this.#refuseUtility(name, args, context, refusal);
     if (readsInput(name, args)) this.#take(bytesOf(context));
@@ -408,6 +480,10 @@ class Container {
     return { status, statusText, headers: Object.fromEntries(headers), body, url };
   }
 }
+
+/** As `sleep` and `timeout` read it. */
+const durationMs = (time: string): number =>
+  Math.min((parseFloat(time) || 0) * (MS_PER_UNIT[time.slice(-1)] ?? 1_000), MAX_SLEEP_MS);
 
 /** One character for each byte of the input. */
 const bytesOf = ({ stdin }: ResolvedCommandContext): string => stdin as unknown as string;

@@ -47,7 +47,8 @@ export async function runUtility(
   { origCommand }: ResolvedCommandContext,
 ): Promise<ExecResult | undefined> {
   const result = await origCommand?.(respelled(name, args));
-  if (result === undefined || (HAS_SCRIPT.test(name) && result.stderr !== '')) return undefined;
+  const isOfFile = /: No such file or directory\n$/.test(result?.stderr ?? '');
+  if (result === undefined || (HAS_SCRIPT.test(name) && result.stderr !== '' && !isOfFile)) return undefined;
   const { flags: given, operands } = argumentsOf(name, args);
   const flags = new Map(given);
   const lines = result.stdout.split('\n').slice(0, -1);

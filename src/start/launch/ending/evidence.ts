@@ -14,6 +14,7 @@ export function openEvidence(folder: string): (text: string) => void {
   writeReport(path, '');
   for (const name of diskFileSystem.list(folder))
     if (OF_END.test(name) || name === olderPartOf(LOG)) diskFileSystem.remove(join(folder, name));
+  if (diskFileSystem.list(folder).includes('containers')) diskFileSystem.removeTree(join(folder, 'containers'));
   keepBounded(path);
   return appendTo(path);
 }

@@ -85,8 +85,31 @@ export async function readComposePlan(given: ComposeOptions, input: PlanInput): 
   };
 }
 
+/**
+ * Plans the broker of one container, in memory. Rejects with UnusableConfigError.
+ * @param canGrow whether the brokers of further containers can join
+ */
+export async function readContainerPlan(
+  cluster: PlannedCluster,
+  flags: ComposeOptions,
+  logger: PlanInput['logger'],
+  canGrow: boolean,
+): Promise<StartPlan> {
+  const { proxyPort: _, ...options } = optionsOf(cluster, flags, [], canGrow);
+  const plan = await readStartPlan(options, { logger, variables: {} });
+  if (reachesBeyond(plan)) refuse('the container', 'has a remote storage, or a port beyond loopback');
+  return { ...plan, newClusterId: cluster.clusterId };
+}
+
+type PlannedCluster = Omit<ComposeCluster, 'volumeFolder'>;
+
 /** @param folders those of the brokers, and then that of the controller; none for data in memory */
-function optionsOf(cluster: ComposeCluster, flags: ComposeOptions, folders: readonly string[]): ComposeOptions {
+function optionsOf(
+  cluster: PlannedCluster,
+  flags: ComposeOptions,
+  folders: readonly string[],
+  hasController = cluster.brokers.length > 1,
+): ComposeOptions {
   const {
     host = 'localhost',
     metricsPort,
@@ -112,17 +135,21 @@ function optionsOf(cluster: ComposeCluster, flags: ComposeOptions, folders: read
     ...{ control: LOCAL_CONTROL, proxyHost: host, ...others, metrics: true, schemaRegistry: true },
     ...(proxyPort !== undefined && { proxyPort }),
     ...(proxyOrigin !== undefined && { proxyOrigin }),
-    ...(only !== undefined && brokers.length === 1
+    ...(only !== undefined && !hasController
       ? { config: new Map(only.config).set('node.id', `${only.nodeId}`), dataDir: folders[0] }
       : { nodes: { brokers, controller: folders.at(-1) ?? MEMORY_FOLDER } }),
   };
 }
 
-/** A contents file has named the compose file, so the limits of `cluster` hold for its variables too. */
-function refuseBeyondProject({ brokers, schemaRegistry }: StartPlan): void {
+function reachesBeyond({ brokers, schemaRegistry }: StartPlan): boolean {
   const open = [schemaRegistry, ...brokers.flatMap(({ listeners, metrics }) => [...listeners, metrics.listener])];
   const hasStorage = brokers.some(({ remoteStorage }) => (remoteStorage?.location.kind ?? 'memory') !== 'memory');
-  if (open.some((each) => each !== undefined && !isLoopback(each.host)) || hasStorage)
+  return open.some((each) => each !== undefined && !isLoopback(each.host)) || hasStorage;
+}
+
+/** A contents file has named the compose file, so the limits of `cluster` hold for its variables too. */
+function refuseBeyondProject(plan: StartPlan): void {
+  if (reachesBeyond(plan))
     refuse(
       'cluster.compose',
       'names a file with a remote storage, or with a port beyond loopback: start it with --compose',

@@ -1,0 +1,163 @@
+/** The user's Docker engine, which gets all requests that are not about a container of Ottla. */
+import { hash } from 'node:crypto';
+import { request as plainRequest, type ClientRequest, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
+import { request as secureRequest, type RequestOptions } from 'node:https';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { pipeline, type Duplex } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { diskFileSystem, isLoopback, messageOf, readFileIfThere, systemClock, within } from '../../../base/index.ts';
+import { PortForwarder } from '../../../adapters/network/index.ts';
+import { readPropertiesFile, type Properties } from '../../../config/index.ts';
+import { isAccessible } from '../../settings/index.ts';
+import { DockerError } from '../hosted/docker-error.ts';
+import type { Exchange } from './exchange.ts';
+
+const PING_MS = 5_000;
+const USUAL_SOCKET = '/var/run/docker.sock';
+export const PROPERTIES_FILE = join(homedir(), '.testcontainers.properties');
+
+export const testcontainersProperties = (): Properties =>
+  readPropertiesFile(readFileIfThere(diskFileSystem, PROPERTIES_FILE) ?? Buffer.alloc(0))?.properties ?? new Map();
+
+/** The address in Docker's current context. */
+function hostOfContext({
+  DOCKER_CONFIG = join(homedir(), '.docker'),
+  DOCKER_CONTEXT,
+}: NodeJS.ProcessEnv): string | undefined {
+  const read = <T>(path: string): Partial<T> =>
+    JSON.parse(readFileIfThere(diskFileSystem, join(DOCKER_CONFIG, path))?.toString().trim() || '{}') as Partial<T>;
+  const name = DOCKER_CONTEXT || (read<{ currentContext: string }>('config.json').currentContext ?? '');
+  type Context = { Endpoints: { docker?: { Host?: string } } };
+  return read<Context>(`contexts/meta/${hash('sha256', name)}/meta.json`).Endpoints?.docker?.Host;
+}
+
+function usualHosts({ XDG_RUNTIME_DIR }: NodeJS.ProcessEnv): string[] {
+  if (process.platform === 'win32') return ['npipe:////./pipe/docker_engine'];
+  const folders = [XDG_RUNTIME_DIR ?? [], join(homedir(), '.docker/run'), join(homedir(), '.docker/desktop')].flat();
+  const paths = [USUAL_SOCKET, ...folders.map((folder) => join(folder, 'docker.sock'))];
+  return paths.filter((path) => isAccessible(path)).map((path) => `unix://${path}`);
+}
+
+function optionsOf(
+  host: string,
+  { DOCKER_TLS_VERIFY, DOCKER_CERT_PATH = join(homedir(), '.docker') }: NodeJS.ProcessEnv,
+): RequestOptions {
+  const [, socketPath] = /^(?:unix|npipe):\/\/(.*)/.exec(host) ?? [];
+  if (socketPath !== undefined) return { socketPath };
+  const { protocol, hostname, port } = new URL(host);
+  if (!/^(tcp|https?):$/.test(protocol)) throw new Error('Ottla reaches an engine only by a socket or by TCP');
+  const [ca, cert, key] = ['ca', 'cert', 'key'].map((name) =>
+    readFileIfThere(diskFileSystem, join(DOCKER_CERT_PATH, `${name}.pem`)),
+  );
+  const hasTls = protocol === 'https:' || !/^0?$/.test(DOCKER_TLS_VERIFY ?? '');
+  return { host: hostname.replace(/^\[|\]$/g, ''), port, ...(hasTls && { protocol: 'https:', ca, cert, key }) };
+}
+
+/** Resolves to the engine, or to the reason why there is none. */
+export async function findEngine(variables: NodeJS.ProcessEnv): Promise<Engine | string> {
+  let [host, problem] = ['', 'no Docker engine runs'];
+  try {
+    const named = variables['DOCKER_HOST'] || testcontainersProperties().get('docker.host');
+    for (host of named ? [named] : [hostOfContext(variables) ?? [], usualHosts(variables)].flat()) {
+      const engine = new Engine(optionsOf(host, variables));
+      const failure = await within(systemClock, PING_MS, engine.open(variables).catch(messageOf), 'it does not answer');
+      if (failure === undefined) return engine;
+      problem = `the engine at ${host} cannot be used: ${failure}`;
+    }
+  } catch (error) {
+    problem = `the settings for the engine ${host} cannot be used: ${messageOf(error)}`;
+  }
+  return problem;
+}
+
+export class Engine {
+  readonly #options: RequestOptions;
+  /** Where the ports of its containers are, unless that is loopback. */
+  #portsHost: string | undefined;
+  readonly #relays = new Map<number, Promise<unknown>>();
+
+  constructor(options: RequestOptions) {
+    this.#options = options;
+  }
+
+  /** The path that a container mounts to reach the engine. */
+  get socket(): string {
+    return process.platform === 'linux' ? (this.#options.socketPath ?? USUAL_SOCKET) : USUAL_SOCKET;
+  }
+
+  async open({ TESTCONTAINERS_HOST_OVERRIDE }: NodeJS.ProcessEnv): Promise<undefined> {
+    if ((await this.ask('GET', '/_ping')) === undefined) throw new Error('it is no Docker engine');
+    type Bridge = { IPAM?: { Config?: { Gateway?: string }[] | null } };
+    const bridge = isAccessible('/.dockerenv') ? await this.get<Bridge>('/networks/bridge') : undefined;
+    const host = TESTCONTAINERS_HOST_OVERRIDE || (this.#options.host ?? bridge?.IPAM?.Config?.[0]?.Gateway);
+    this.#portsHost = host === undefined || isLoopback(host) ? undefined : host;
+    return undefined;
+  }
+
+  /** Resolves to the body; to undefined unless the request has succeeded. */
+  async ask(method: string, path: string): Promise<Buffer | undefined> {
+    const [response] = await this.#responseOf(this.#request(method, path, {}).end());
+    const body = await buffer(response);
+    return response.statusCode === 200 ? body : undefined;
+  }
+
+  async get<T>(path: string): Promise<T | undefined> {
+    const body = await this.ask('GET', path);
+    return body && (JSON.parse(body.toString()) as T);
+  }
+
+  /** Libraries take localhost as the host of all containers, so a port of an engine elsewhere is opened here too. */
+  async relay(ports: readonly number[]): Promise<void> {
+    const host = this.#portsHost;
+    if (host === undefined) return;
+    // A port that is taken here is that of the engine itself.
+    const open = (port: number): Promise<unknown> =>
+      new PortForwarder(() => port, host).open({ host: 'localhost', port }).catch(() => {});
+    await Promise.all(ports.map((port) => this.#relays.getOrInsertComputed(port, open)));
+  }
+
+  /**
+   * Passes a request on, with `exchange.body` if that is read.
+   * @param change gets the JSON of a successful response before the client, and can return another
+   */
+  async forward<T>(exchange: Exchange, change?: (body: T) => Promise<T | undefined>): Promise<void> {
+    const { request, response, upgraded, body } = exchange;
+    const { 'transfer-encoding': _, ...others } = request.headers;
+    const headers = body === undefined ? request.headers : { ...others, 'content-length': body.length };
+    const onward = this.#request(request.method ?? '', request.url ?? '', headers);
+    if (body === undefined) request.pipe(onward).flushHeaders();
+    else onward.end(body);
+    (upgraded ?? response).once('close', () => onward.destroy());
+    const [answer, socket] = await this.#responseOf(onward);
+    const { statusCode = 502, statusMessage, rawHeaders } = answer;
+    if (upgraded !== undefined && socket !== undefined) {
+      const lines = rawHeaders.map((text, at) => (at % 2 === 0 ? `${text}: ` : `${text}\r\n`));
+      upgraded.write(`HTTP/1.1 ${statusCode} ${statusMessage}\r\n${lines.join('')}\r\n`);
+      upgraded.pipe(socket.on('error', () => upgraded.destroy())).pipe(upgraded);
+      return void upgraded.once('close', () => socket.destroy());
+    }
+    if (change !== undefined && statusCode < 300) {
+      const bytes = await buffer(answer);
+      return exchange.send(statusCode, (await change(JSON.parse(bytes.toString()) as T)) ?? bytes);
+    }
+    const { connection: __, ...passed } = answer.headers;
+    response.writeHead(statusCode, passed).flushHeaders();
+    pipeline(answer, response, () => upgraded?.end());
+  }
+
+  #request(method: string, path: string, headers: OutgoingHttpHeaders): ClientRequest {
+    const send = this.#options.protocol === 'https:' ? secureRequest : plainRequest;
+    return send({ ...this.#options, method, path, headers, agent: false });
+  }
+
+  #responseOf(request: ClientRequest): Promise<[IncomingMessage, Duplex?]> {
+    return new Promise((resolve, reject) => {
+      request.on('error', ({ message }) =>
+        reject(new DockerError(502, `the Docker engine does not answer: ${message}`)),
+      );
+      request.once('response', (response) => resolve([response]));
+      request.once('upgrade', (response, socket, head) => (socket.unshift(head), resolve([response, socket])));
+    });
+  }
+}

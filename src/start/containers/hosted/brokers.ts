@@ -1,0 +1,204 @@
+/** Turns the containers of Kafka and Redpanda into brokers, and finds the cluster of each. */
+import { join } from 'node:path';
+import { silentLogger } from '../../../base/index.ts';
+import {
+  clusterProperties,
+  mergeProperties,
+  parseEndpoint,
+  splitList,
+  type Properties,
+} from '../../../config/index.ts';
+import { clusterKey, dataMount, hostsIn, readCluster, readNodes } from '../../compose/index.ts';
+import type { BrokerNode, Notes, Service } from '../../compose/index.ts';
+import { refuse, startedLine } from '../../image/index.ts';
+import { completeOptions, readContainerPlan, startProxy, type TestKit } from '../../launch/index.ts';
+import { openLog } from '../../process/index.ts';
+import { ZOOKEEPER, type ComposeOptions, type ScriptResult } from '../../settings/index.ts';
+import { Cluster } from './cluster.ts';
+import { CONTROL_LABEL, type HostedContainer } from './container.ts';
+import { openPlaceholder, openRedpandaAdmin } from './small-servers.ts';
+import type { Summary } from './summary.ts';
+
+export interface BrokersOptions extends Pick<ComposeOptions, 'startedBy' | 'evidence'> {
+  readonly testKit: TestKit;
+}
+
+type Planned = ReturnType<typeof readCluster>;
+
+const QUORUM = ['controller.quorum.voters', 'controller.quorum.bootstrap.servers', ZOOKEEPER];
+/** These could read or write files of the host, or open its ports. */
+const OF_HOST = /^(config\.providers$|ottla\.(?!(as|strict)$))/;
+/** Apache Kafka's defaults for its own topics, which a broker that starts first must not lower. */
+const OF_CLUSTER = new Map([...clusterProperties(3)].filter(([name]) => /^(offsets|transaction|share)\./.test(name)));
+const REDPANDA_STARTED =
+  'For tools that wait for the log of Redpanda: Started Kafka API server; Successfully started Redpanda!\n';
+
+/** Its methods throw errors whose message is meant for the user. */
+export class Brokers {
+  readonly #options: BrokersOptions;
+  readonly #summary: Summary;
+  readonly #flags: ComposeOptions;
+  /** By their voters or their ZooKeeper. */
+  readonly #clusters = new Map<string, Cluster>();
+  /** The container that has had its data in a volume or a folder of the host. */
+  readonly #volumes = new Map<string, HostedContainer>();
+
+  constructor(options: BrokersOptions, summary: Summary) {
+    this.#options = options;
+    this.#summary = summary;
+    const flags: ComposeOptions = {
+      ...{ mode: 'compose', compose: [], keepsData: false, removesServices: false, memory: true },
+      ...{ metrics: false, schemaRegistry: true, ...(options.startedBy && { startedBy: options.startedBy }) },
+    };
+    this.#flags = completeOptions(flags, { logger: silentLogger, variables: {} });
+  }
+
+  clusterOf(container: HostedContainer | undefined): Cluster | undefined {
+    return container && this.#clusters.values().find(({ members }) => members.has(container));
+  }
+
+  /** The running brokers in the cluster of a container. */
+  count(container: HostedContainer | undefined): number {
+    return this.clusterOf(container)?.nodes?.brokers().length ?? 0;
+  }
+
+  evidenceFolderOf({ service }: HostedContainer): string | undefined {
+    return this.#options.evidence && join(this.#options.evidence, 'containers', service.name);
+  }
+
+  /** Runs a script of Apache Kafka with all rights. */
+  async runScript(
+    container: HostedContainer,
+    [name = '', ...args]: readonly string[],
+    input?: Buffer,
+  ): Promise<ScriptResult> {
+    const broker = this.clusterOf(container)?.nodes?.brokers()[0];
+    if (broker === undefined) return { status: 1, stdout: '', stderr: `no broker runs in ${container.service.name}\n` };
+    return this.#options.testKit.runScript(broker, name, [...args, '--bootstrap-server', 'ottla:9092'], input);
+  }
+
+  read(service: Service): BrokerNode {
+    // Without its command, it cannot be taken for an init container.
+    const [node] = readNodes([{ ...service, program: [] }], this.#flags, {}, true) as [BrokerNode];
+    const name = node.given.keys().find((each) => OF_HOST.test(each) && node.redpanda === undefined);
+    return name === undefined ? node : refuse(name, 'would reach the host, so Ottla does not take it from a container');
+  }
+
+  /** @param queued scripts that run before clients learn of the broker */
+  async start(container: HostedContainer, service: Service, queued: readonly (readonly string[])[]): Promise<void> {
+    const node = this.read(service);
+    const { given, redpanda } = node;
+    this.#checkVolume(container, given);
+    const cluster = this.#join(container, node);
+    const notes: Notes = new Map();
+    const configs = mergeProperties(cluster.canGrow ? OF_CLUSTER : new Map(), node.configs);
+    const read = readCluster([{ ...node, configs }], [], new Set(), notes, {
+      schemaRegistry: true,
+      needsRegistry: false,
+      hasOtherPorts: true,
+    });
+    // ZooKeeper gives each broker without an id the next one.
+    const offset = given.has('node.id') ? 0 : [...cluster.members.keys()].indexOf(container);
+    const planned = { ...read, brokers: read.brokers.map((each) => ({ ...each, nodeId: each.nodeId + offset })) };
+    const nodeId = planned.brokers[0]?.nodeId ?? 0;
+    const roles = splitList(given.get('process.roles') ?? 'broker');
+    if (roles.includes('controller')) await this.#openController(container, given, cluster, nodeId);
+    if (roles.includes('broker')) await this.#openBroker(container, node, planned, notes, queued);
+    const closed = service.ports.map(({ target }) => target).filter((target) => !container.openPorts.has(target));
+    for (const text of notes.keys()) this.#summary.note(container, text);
+    if (closed.length > 0) this.#summary.note(container, `nothing listens on these ports: ${closed.join(', ')}`);
+    this.#summary.hosted(container, `Apache Kafka ${planned.release}`);
+    container.log.print(redpanda === undefined ? startedLine(nodeId) : REDPANDA_STARTED);
+  }
+
+  /** Deletes the data of its broker. */
+  async remove(container: HostedContainer): Promise<void> {
+    const [key = '', cluster] = this.#clusters.entries().find(([, { members }]) => members.has(container)) ?? [];
+    cluster?.members.delete(container);
+    if (cluster?.members.size !== 0) return;
+    this.#clusters.delete(key);
+    await cluster.close();
+  }
+
+  /** The cluster of the containers that its quorum names, or else of those with the same quorum on its network. */
+  #join(container: HostedContainer, node: BrokerNode): Cluster {
+    if (node.redpanda?.hasSeeds === true) refuse('Redpanda', 'has seeds, but Ottla makes no cluster of its containers');
+    const quorum = QUORUM.map((name) => node.given.get(name)).find(Boolean) ?? '';
+    const named = hostsIn(quorum).flatMap((host) => container.at(host) ?? []);
+    const network = container.networks.keys().find((name) => name !== 'bridge');
+    const key = clusterKey(node, [node]);
+    const canGrow = network !== undefined && key !== node.service.name;
+    const create = (): Cluster => new Cluster(node.given, canGrow, this.evidenceFolderOf(container));
+    const cluster =
+      [container, ...named].map((each) => this.clusterOf(each)).find(Boolean) ??
+      this.#clusters.getOrInsertComputed(canGrow ? `${network} ${key}` : container.id, create);
+    if (!cluster.canGrow && cluster.members.size > 0 && !cluster.members.has(container))
+      refuse(quorum, 'leads to a broker that names localhost as its quorum, which no other can join here');
+    cluster.members.getOrInsert(container, undefined);
+    return cluster;
+  }
+
+  #checkVolume(container: HostedContainer, given: Properties): void {
+    const mount = container.service.mounts.get(dataMount(container.service, given) ?? '');
+    if (mount === undefined || 'content' in mount) return;
+    const source = 'path' in mount ? mount.path : mount.volume;
+    if (this.#volumes.getOrInsert(source, container) !== container)
+      refuse(source, 'does not have the data of the earlier container, because Ottla keeps that in memory');
+    this.#summary.note(container, `the data is in memory, and not in ${source}`);
+  }
+
+  async #openController(container: HostedContainer, given: Properties, cluster: Cluster, id: number): Promise<void> {
+    cluster.setVoter(id, true);
+    container.servers.push({
+      stop: () => Promise.resolve(cluster.setVoter(id, false)),
+      setPaused: (isPaused) => cluster.setVoter(id, !isPaused),
+    });
+    const names = splitList(given.get('controller.listener.names')?.toUpperCase() ?? '');
+    const refused = (): void =>
+      this.#summary.refused(container, 'Ottla serves no client on the listener of a controller');
+    for (const endpoint of splitList(given.get('listeners') ?? '').map((each) => parseEndpoint(each)))
+      if (endpoint !== undefined && names.includes(endpoint.name))
+        await openPlaceholder(container, endpoint.port, refused);
+  }
+
+  async #openBroker(
+    container: HostedContainer,
+    { listeners, redpanda }: BrokerNode,
+    planned: Planned,
+    notes: Notes,
+    queued: readonly (readonly string[])[],
+  ): Promise<void> {
+    const { testKit } = this.#options;
+    const { topics, users, registryPort, proxyPort } = planned;
+    const cluster = this.clusterOf(container) as Cluster;
+    const log = openLog({ logFormat: 'text' }, {}, (text) => {
+      for (const member of cluster.members.keys()) member.log.print(text);
+    });
+    const warn = (text: string): void => void notes.set(text, new Set());
+    const plan = await readContainerPlan(planned, this.#flags, { ...log.logger, warn }, cluster.canGrow);
+    const { broker } = await cluster.start(container, plan, log, testKit);
+    const { running } = cluster;
+    if (broker === undefined || running === undefined) refuse('the container', 'was stopped during its start');
+    await testKit.loadContents(broker, { sources: [], topics, users, isOfCluster: cluster.canGrow }, log.logger);
+    for (const words of queued) {
+      const { status, stderr } = await this.runScript(container, words);
+      if (status !== 0) refuse(`${words[0]}`, `has failed: ${stderr}`);
+    }
+    if (proxyPort !== undefined) {
+      const proxy = await startProxy({ host: 'localhost', port: proxyPort }, plan.settings, running, log.logger);
+      container.servers.push({ stop: () => proxy.close() });
+    }
+    if (redpanda !== undefined)
+      await openRedpandaAdmin(
+        container,
+        redpanda.admin,
+        running,
+        (words) => this.runScript(container, words),
+        this.#summary,
+      );
+    for (const { name, target } of listeners) container.openPorts.set(target, broker.openPorts.get(name));
+    for (const { target, port } of container.service.ports)
+      if (port === registryPort || port === proxyPort) container.openPorts.set(target, port);
+    container.labels[CONTROL_LABEL] = `http://127.0.0.1:${running.controlPort}`;
+  }
+}

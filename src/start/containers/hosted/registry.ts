@@ -1,0 +1,74 @@
+/** The container of Confluent's schema registry. */
+import { sleep, systemClock, systemRandom } from '../../../base/index.ts';
+import { startSeparateRegistry } from '../../../broker/index.ts';
+import { inProcessTransport } from '../../../client/index.ts';
+import { THIS_BROKER } from '../../../metadata/index.ts';
+import { readRegistrySettings, registryConfigs } from '../../../schemas/registry/index.ts';
+import { CreateTopics } from '../../../wire/messages/index.ts';
+import {
+  compatibilityOf,
+  hostsIn,
+  httpPortsOf,
+  publishedAs,
+  registryConfigsOf,
+  type Service,
+} from '../../compose/index.ts';
+import { refuse } from '../../image/index.ts';
+import type { TestKit } from '../../launch/index.ts';
+import { openLog } from '../../process/index.ts';
+import type { Brokers } from './brokers.ts';
+import type { Cluster } from './cluster.ts';
+import type { HostedContainer } from './container.ts';
+
+/** As in Confluent's image. */
+const BROKER_WAIT_MS = 40_000;
+const CHECK_MS = 20;
+
+export const brokersOfRegistry = ({ environment }: Pick<Service, 'environment'>): string =>
+  ['KAFKASTORE_BOOTSTRAP_SERVERS', 'KAFKASTORE_CONNECTION_URL', 'KAFKA_BROKERS']
+    .map((name) => environment[`SCHEMA_REGISTRY_${name}`])
+    .find(Boolean) ?? '';
+
+/** Waits for the brokers that it names. Rejects with an error whose message is meant for the user. */
+export async function startRegistry(
+  container: HostedContainer,
+  service: Service,
+  brokers: Brokers,
+  testKit: TestKit,
+): Promise<void> {
+  const addresses = brokersOfRegistry(service);
+  const find = (): Cluster['nodes'] =>
+    hostsIn(addresses)
+      .flatMap((host) => container.at(host) ?? [])
+      .flatMap((each) => (each.role === 'zookeeper' ? each.neighbours : each))
+      .map((each) => brokers.clusterOf(each)?.nodes)
+      .find((nodes) => nodes?.brokers()[0]);
+  for (let ms = 0; find() === undefined && ms < BROKER_WAIT_MS && !container.life.signal.aborted; ms += CHECK_MS)
+    await sleep(systemClock, CHECK_MS);
+  const nodes = find() ?? refuse('the schema registry', `finds no Kafka container of its network at '${addresses}'`);
+  const [target = 0] = httpPortsOf(service, 'registry');
+  const address = `localhost:${publishedAs(service, target)?.port ?? 0}`;
+  const { settings, problems } = readRegistrySettings(
+    registryConfigsOf(service).set(registryConfigs.listener, address),
+  );
+  if (settings === undefined || problems.length > 0) refuse('the schema registry:', `${problems[0]?.message}`);
+  const { logger } = openLog({ logFormat: 'text' }, {}, (text) => container.log.print(text));
+  const { clusterId, access } = nodes.current;
+  const image = (): ReturnType<typeof nodes.image> => nodes.image();
+  const registry = await startSeparateRegistry(
+    { hasTls: false, hasUsers: false, ...settings },
+    {
+      cluster: { image, request: (_, body) => nodes.current.request(CreateTopics, body) },
+      access: inProcessTransport(() => nodes.brokers(), THIS_BROKER),
+      ...{ clusterId, config: nodes.first.settings.config },
+    },
+    { clock: systemClock, random: systemRandom, logger },
+  );
+  container.servers.push({ stop: () => registry.close() });
+  const contents = { sources: [], topics: [], users: [], compatibility: compatibilityOf(service), isOfCluster: false };
+  await testKit.loadContents({ image, access, schemaRegistry: registry.answer }, contents, logger);
+  container.openPorts.set(target, registry.port);
+  container.log.print(
+    'For tools that wait for the log of the schema registry: Server started, listening for requests...\n',
+  );
+}

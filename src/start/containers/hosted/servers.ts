@@ -1,0 +1,118 @@
+/** Starts what the start script of a container asks for: a broker, a schema registry, or a port that stands for ZooKeeper. */
+import { sleep, systemClock } from '../../../base/index.ts';
+import {
+  NO_TRACE,
+  serverStart,
+  unreadVariables,
+  valuesOf,
+  type Answer,
+  type Call,
+  type Service,
+} from '../../compose/index.ts';
+import { errorLines, isUserError } from '../../process/index.ts';
+import { propertiesText, type ScriptResult } from '../../settings/index.ts';
+import { Brokers, type BrokersOptions } from './brokers.ts';
+import type { HostedContainer } from './container.ts';
+import { startRegistry } from './registry.ts';
+import { openPlaceholder, openRyuk } from './small-servers.ts';
+import type { Summary } from './summary.ts';
+
+/** What the script of one start has prepared for its broker. */
+interface Preparation {
+  /** Those of `kafka-storage format`. */
+  readonly calls: Call[];
+  /** Scripts that have written to ZooKeeper. */
+  readonly queued: (readonly string[])[];
+}
+
+const ZOOKEEPER_PORT = 2181;
+const CHECK_MS = 2;
+const started = ({ args }: Call): Answer => ({ status: 0, stdout: '', isServer: args[0] !== '-daemon' });
+
+export class Servers {
+  readonly brokers: Brokers;
+  readonly #options: BrokersOptions;
+  readonly #summary: Summary;
+  readonly #removeLabelled: (labels: readonly string[]) => void;
+  readonly #preparations = new WeakMap<HostedContainer['life'], Preparation>();
+
+  constructor(options: BrokersOptions, summary: Summary, removeLabelled: (labels: readonly string[]) => void) {
+    this.brokers = new Brokers(options, summary);
+    this.#options = options;
+    this.#summary = summary;
+    this.#removeLabelled = removeLabelled;
+  }
+
+  format(container: HostedContainer, call: Call): Answer {
+    this.#preparationOf(container).calls.push(call);
+    return { status: 0, stdout: '' };
+  }
+
+  /** For a script with `--zookeeper`. Start scripts create users with it before the broker runs. */
+  async runOnZooKeeper(container: HostedContainer, words: readonly string[]): Promise<ScriptResult> {
+    if (this.brokers.count(container) > 0 || !words.includes('--alter') || container.role !== 'kafka')
+      return this.brokers.runScript(container, words);
+    this.#preparationOf(container).queued.push(words);
+    return { status: 0, stdout: 'The broker of this container makes this change when it starts.\n', stderr: '' };
+  }
+
+  /** Answers `ottla start`, `zookeeper-server-start` and the start scripts of the images. */
+  async start(container: HostedContainer, call: Call): Promise<Answer> {
+    const role = call.name === 'zookeeper-server-start' ? 'zookeeper' : container.role;
+    const [written] = valuesOf(call.args, '--write-properties');
+    while (written === undefined && role !== 'zookeeper' && systemClock.elapsed() < container.copyingUntilMs)
+      await sleep(systemClock, CHECK_MS);
+    try {
+      const service = await this.#serviceOf(container, call);
+      if (written !== undefined) {
+        await container.files.writeFile(
+          written,
+          role === 'kafka' ? propertiesText(this.brokers.read(service).given) : '',
+        );
+        return { status: 0, stdout: '' };
+      }
+      if (role === 'ryuk') await openRyuk(container, this.#removeLabelled);
+      else if (role === 'zookeeper') await this.#startZooKeeper(container, call);
+      else if (role === 'registry') await this.#startRegistry(container, service);
+      else await this.brokers.start(container, service, this.#preparationOf(container).queued);
+      container.portsChanged();
+      return started(call);
+    } catch (error) {
+      if (!isUserError(error)) throw error;
+      if (!container.life.signal.aborted) this.#summary.refused(container, error.message);
+      return { status: 1, stdout: '', stderr: errorLines(error) };
+    }
+  }
+
+  async #startZooKeeper(container: HostedContainer, { args, read, environment }: Call): Promise<void> {
+    const ofFile = /^clientPort\s*=\s*(\d+)/m.exec((await read(args.at(-1) ?? '')) ?? '')?.[1];
+    const port = Number(ofFile ?? environment['ZOOKEEPER_CLIENT_PORT'] ?? ZOOKEEPER_PORT);
+    await openPlaceholder(container, port, () =>
+      this.#summary.refused(container, 'Ottla does not speak the protocol of ZooKeeper'),
+    );
+    if (container.role === 'zookeeper') this.#summary.hosted(container, 'an open port');
+    container.log.print(
+      `Ottla needs no ZooKeeper. For tools that wait for it: binding to port 0.0.0.0/0.0.0.0:${port}\n`,
+    );
+  }
+
+  async #startRegistry(container: HostedContainer, service: Service): Promise<void> {
+    for (const text of unreadVariables(service, 'registry')) this.#summary.note(container, text);
+    await startRegistry(container, service, this.brokers, this.#options.testKit);
+    this.#summary.hosted(container, 'a schema registry');
+  }
+
+  #preparationOf({ life }: HostedContainer): Preparation {
+    return this.#preparations.getOrInsertComputed(life, () => ({ calls: [], queued: [] }));
+  }
+
+  async #serviceOf(container: HostedContainer, call: Call): Promise<Service> {
+    const service = await container.withFiles();
+    const server = await serverStart(call, service);
+    const properties = server.properties ?? (await call.read(call.environment['OTTLA_IMAGE_PROPERTIES'] ?? ''));
+    const { calls } = this.#preparationOf(container);
+    const [clusterId] = calls.flatMap(({ args }) => valuesOf(args, '-t', '--cluster-id'));
+    const environment = { ...(clusterId && { CLUSTER_ID: clusterId }), ...server.environment };
+    return { ...service, environment, trace: { ...NO_TRACE, calls, server: { ...server, environment, properties } } };
+  }
+}
