@@ -12,7 +12,7 @@ import { openEvidence, saveEvidence } from './ending/evidence.ts';
 import { readyMessage } from './ending/ready-message.ts';
 import { reportTurbulence } from './ending/report-turbulence.ts';
 import type { Start } from './plan/read-start.ts';
-import { startContainersServer } from './containers-server.ts';
+import { startContainersServer, withContainers } from './containers-server.ts';
 import { launch } from './launch.ts';
 import type { StartOptions } from '../settings/index.ts';
 import { exitWith, isUserError, isVerbose, Stopping, temporaryFolder, UserCommand } from '../process/index.ts';
@@ -34,7 +34,7 @@ export async function runWithBrokers(start: Start, words: readonly string[], tes
 }
 
 async function run(start: Start, words: readonly string[], testKit: TestKit): Promise<void> {
-  const { options: given } = start;
+  const given = withContainers(start.options);
   if (given.projectPath !== undefined) process.stderr.write(`ottla: Using ${given.projectPath}\n`);
   const inherited = { ...process.env };
   // A compose file may refer to them, and its brokers do not read them.
@@ -72,7 +72,7 @@ async function run(start: Start, words: readonly string[], testKit: TestKit): Pr
       await containers?.stop();
       const ofTests = await readTestBrokerReports(surrounding.folder);
       if (evidence !== undefined) await saveEvidence(evidence, running);
-      return reportTurbulence(running, ofTests, (await report?.(code, ofTests)) ?? code, options.cell);
+      return reportTurbulence(running, ofTests, (await report?.(code, ofTests)) ?? code, options);
     });
   });
 }

@@ -150,8 +150,7 @@ function withDefaultsOfRun(flags: StartFlags): StartFlags {
     ...(compose === undefined && schemaRegistry && !config.has(registryConfigs.listener) && { schemaRegistryPort: 0 }),
     control: LOCAL_CONTROL,
     ...flags,
-    // They could override the addresses that a suite gets from its containers.
-    ...(flags.containers && (compose ?? flags.contents ?? flags.topics) === undefined && { clientVariables: false }),
+
     auditLog: flags.auditLog !== false && isVerbose(flags),
     metrics: flags.metrics && (metricsPort !== undefined || config.has(metricsConfigs.listener)),
     console: flags.console !== false && (flags.consolePort ?? flags.consoleHost) !== undefined,

@@ -11,7 +11,7 @@ import {
 import { clusterKey, dataMount, hostsIn, readCluster, readNodes } from '../../compose/index.ts';
 import type { BrokerNode, Notes, Service } from '../../compose/index.ts';
 import { refuse, startedLine } from '../../image/index.ts';
-import { completeOptions, readContainerPlan, startProxy, type TestKit } from '../../launch/index.ts';
+import { completeOptions, readContainerPlan, startProxy, withCellOfRun, type TestKit } from '../../launch/index.ts';
 import { openLog } from '../../process/index.ts';
 import { ZOOKEEPER, type ComposeOptions, type ScriptResult } from '../../settings/index.ts';
 import { Cluster } from './cluster.ts';
@@ -37,7 +37,7 @@ const REDPANDA_STARTED =
 export class Brokers {
   readonly #options: BrokersOptions;
   readonly #summary: Summary;
-  readonly #flags: ComposeOptions;
+  #completed: ComposeOptions | undefined;
   /** By their voters or their ZooKeeper. */
   readonly #clusters = new Map<string, Cluster>();
   /** The container that has had its data in a volume or a folder of the host. */
@@ -46,11 +46,19 @@ export class Brokers {
   constructor(options: BrokersOptions, summary: Summary) {
     this.#options = options;
     this.#summary = summary;
+  }
+
+  /** With the options and the cell of a surrounding run, which gets a note about an axis that a container cannot have. */
+  get #flags(): ComposeOptions {
+    const { startedBy } = this.#options;
     const flags: ComposeOptions = {
       ...{ mode: 'compose', compose: [], keepsData: false, removesServices: false, memory: true },
-      ...{ metrics: false, schemaRegistry: true, ...(options.startedBy && { startedBy: options.startedBy }) },
+      ...{ metrics: false, schemaRegistry: true, ...(startedBy && { startedBy }) },
     };
-    this.#flags = completeOptions(flags, { logger: silentLogger, variables: {} });
+    return (this.#completed ??= completeOptions(withCellOfRun(flags, {}) as ComposeOptions, {
+      logger: silentLogger,
+      variables: {},
+    }));
   }
 
   clusterOf(container: HostedContainer | undefined): Cluster | undefined {

@@ -1,5 +1,5 @@
 import { appendLine, counted } from '../../../base/index.ts';
-import type { CellOfRun } from '../../settings/index.ts';
+import type { StartOptions } from '../../settings/index.ts';
 import { printError } from '../../process/index.ts';
 import type { RunningBrokers } from '../runners/running.ts';
 import type { TestBrokerReport } from '../plan/test-brokers.ts';
@@ -13,7 +13,7 @@ export function reportTurbulence(
   running: RunningBrokers,
   ofTests: readonly TestBrokerReport[],
   code: number,
-  cell?: CellOfRun,
+  { cell, containers }: StartOptions,
 ): number {
   const { describeTurbulence, unusedFaults } = running;
   const hasHadClients = ofTests.length > 0 || running.hasHadClients?.();
@@ -23,7 +23,8 @@ export function reportTurbulence(
   const done = describeTurbulence?.();
   if (done === undefined) {
     // From 126 on, the command has not started or was ended by a signal. The proxy has its own clients.
-    if (code < 126 && hasHadClients === false && running.proxyUrl === undefined) printError(new Error(NO_CLIENT));
+    if (code < 126 && hasHadClients === false && running.proxyUrl === undefined && containers !== true)
+      printError(new Error(NO_CLIENT));
     return code;
   }
   if (code !== 0 && (ofTests.length === 0 || running.hasHadClients?.() === true)) process.stderr.write(`${done}\n`);
