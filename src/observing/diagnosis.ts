@@ -4,12 +4,25 @@ import type { Broker, NodeSettings } from '../broker/index.ts';
 import type { GroupEvent } from '../groups/index.ts';
 import type { Interceptor } from '../server/index.ts';
 import type { BrokerDiagnosis } from '../start/launch/index.ts';
-import type { Finding } from './api/index.ts';
+import { Produce } from '../wire/messages/index.ts';
+import type { Finding, FindingKind } from './api/index.ts';
 import { Observation } from './findings/observation.ts';
 import { Exchange } from './traffic/exchange.ts';
 import { GroupHistory } from './traffic/group-history.ts';
 import type { ObservedBrokers } from './traffic/observed-brokers.ts';
 import { placeKey } from './traffic/stored-records.ts';
+
+/** Following a Produce request adds up to half to its CPU time (bench/detached.ts), so a load test ends that. */
+const MAX_WRITES_PER_SECOND = 3_000;
+const OF_WRITES: readonly FindingKind[] = [
+  ...(['key-in-several-partitions', 'duplicate-write', 'reordered-write', 'lost-write', 'open-transaction'] as const),
+  ...(['read-aborted', 'unsafe-acks', 'connection-churn', 'wrong-encoding', 'fails-on-kafka'] as const),
+];
+const UNFOLLOWED: Finding = {
+  ...{ kind: 'incomplete', severity: 'warning', count: 1, client: null, evidence: { offsets: [], requests: [] } },
+  message: `Since clients have sent ${MAX_WRITES_PER_SECOND} Produce requests in a second, these kinds are not checked: ${OF_WRITES.join(', ')}.`,
+  fix: 'This is no mistake of a client. After `ottla restart`, all kinds are checked again.',
+};
 
 /** @param isAlone false for a broker of a cluster, which sees only a part of what each client does */
 export function diagnosisOf(settings: NodeSettings, isAlone: boolean): BrokerDiagnosis {
@@ -48,7 +61,18 @@ export function diagnosisOf(settings: NodeSettings, isAlone: boolean): BrokerDia
   const oldEnds = new Map<string, number>();
   const observation = new Observation(brokers, oldEnds, undefined, isAlone ? 'all' : 'one broker');
   const history = new GroupHistory(systemClock, settings.config.get('group.initial.rebalance.delay.ms'));
+  const second = { endMs: 0, writes: 0 };
+  /** The findings at the time when the checks stopped following writes. Later ones about writes could be false. */
+  let earlier: Finding[] | undefined;
+  const followsWrite = (): boolean => {
+    if (earlier !== undefined) return false;
+    const nowMs = systemClock.elapsed();
+    if (nowMs > second.endMs) Object.assign(second, { endMs: nowMs + 1_000, writes: 0 });
+    if (++second.writes > MAX_WRITES_PER_SECOND) earlier = observation.proven();
+    return earlier === undefined;
+  };
   const interceptor: Interceptor = (frame, connection, run) => {
+    if (frame.length > 1 && frame.readInt16BE(0) === Produce.request.apiKey && !followsWrite()) return run();
     const exchange = Exchange.read(frame, connection);
     if (exchange === undefined) return run();
     history.requested(exchange);
@@ -71,7 +95,11 @@ export function diagnosisOf(settings: NodeSettings, isAlone: boolean): BrokerDia
             logOf(nodeId, { topic: topic.name, partition })?.logEndOffset ?? 0,
           );
     },
-    findings: async () => withOneGap(await observation.findings()),
+    async findings() {
+      const all = withOneGap(await observation.findings());
+      const isOfWrites = ({ kind }: Finding): boolean => OF_WRITES.includes(kind);
+      return earlier ? [...earlier.filter(isOfWrites), ...all.filter((each) => !isOfWrites(each)), UNFOLLOWED] : all;
+    },
     explain: async (group) => history.explain(group),
   };
 }

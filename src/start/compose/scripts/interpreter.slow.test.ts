@@ -222,7 +222,7 @@ const LISTED = scripts`
   (( n <= 1 && n >= 1 || !n )) && create a; (( n == 1 )); create $?; (( n != 1 )); create $?; set -e; i=0; ((i++)) || true; ((++i)); create $i; ((i = 0)); create never
   let n++; let n+=2 "m = n + 1"; create $n $m; f() { local i=0; let i++; create $? $i; }; f; set -e; i=0; let i++; create never
   case "$t" in ''|*[!a-z.:0-9]*) create bad ;; a.*) create good ;; *) create rest ;; esac; [[ $t =~ ^([a-z.]+):([0-9]+)$ ]] && create @{BASH_REMATCH[1]} @{BASH_REMATCH[2]}
-  for f in topics topics.txt none; do [ -e $f ]; a=$?; [ -f $f ]; b=$?; [ -d $f ]; c=$?; [[ -s $f.txt && -r $f ]]; kafka-topics $a $b $c $?; done; [ -x /bin/cat ] && create x
+  for f in topics topics.txt none; do [ -e $f ]; a=$?; [ -f $f ]; b=$?; [ -d $f ]; c=$?; [[ -s $f.txt && -r $f ]]; kafka-topics $a $b $c $?; done; [ -x /bin/cat ] && [ -w . ] && create x
   [ -z "$EMPTY" -a -n "$t" -o a = b ] && create a; [[ ! ( $t != a* || "$t" == \#* ) ]] && create b; test $n -eq 1 && [ " 2" -ne 3 ] && [[ n -gt 0 ]] && create c
   kafka-topics @{t%%:*} @{t##*:} @{t#*.} @{t%.*} @{t/./-} @{t//[:.]/_} "@{t^^}" @{t,,} @{#t} @{t:1:2} @{t: -1} @{t:+--config "$t"} @{NONE-x} a\ b 'é€' $'a\tb'; v=t; create @{!v}
   B=(¶ "a:1" # the first¶ b.c=2 "k=v"¶); B+=(--config "$t" $LIST); kafka-topics "@{B[@]}" @{#B[@]} "@{B[*]}" "@{B[@]:1:2}" @{!B[@]}; C=(); kafka-topics "@{C[@]:-}" @{B[@]+"@{B[@]}"} "@{B[@]:+"@{B[@]}"}"; set -u; kafka-topics a @{C[@]+"@{C[@]}"}

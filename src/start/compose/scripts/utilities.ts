@@ -37,7 +37,9 @@ function respelled(name: string, args: readonly string[]): string[] {
     awk: [script],
     grep: words.includes('-e') ? [] : ['-e', script],
   }[name];
-  return [...words, ...(ofScript ?? []), ...operands];
+  // just-bash would choose https.
+  const urls = operands.map((each) => (each.includes('://') ? each : `http://${each}`));
+  return [...words, ...(ofScript ?? []), ...(name === 'curl' ? urls : operands)];
 }
 
 /** Undefined if just-bash has failed in the script of a utility, where the GNU tool might not. */
