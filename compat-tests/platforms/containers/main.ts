@@ -110,13 +110,30 @@ const checks: Record<string, () => Promise<void>> = {
     assert.match(readFileSync(join(folder, 'container.log'), 'utf8'), /Kafka Server started/);
   },
   async 'Testcontainers for Go, whose broker gives findings'() {
-    const unsafe = ['sh', '-ec', `echo first | "${OTTLA}" produce _schemas-of-nobody --acks 0 -b $0`];
+    const unsafe = [
+      'sh',
+      '-ec',
+      `echo first | "${OTTLA}" kafka-console-producer --topic a --request-required-acks 1 --bootstrap-server $0`,
+    ];
     const words = [await testcontainersForGo(), 'confluentinc/confluent-local:7.5.0'];
     assert.equal(
       await assertRuns([...words, ...WRITE_AND_READ], 'confluent-local:7.5.0 as Apache Kafka 3.5'),
       'first\n',
     );
     assert.equal((await run(['--fail-on-findings'], [...words, ...unsafe])).code, 3);
+  },
+  async 'a matrix reaches the containers'() {
+    const program = [await testcontainersForPython(), join(import.meta.dirname, '../docker/start.py')];
+    const describe = [
+      'sh',
+      '-ec',
+      `"${OTTLA}" kafka-topics --create --topic a --bootstrap-server $0 >&2; "${OTTLA}" topics -b $0 --json`,
+    ];
+    const words = [...program, 'confluentinc/cp-kafka:7.6.0', 'KRaft', ...describe];
+    const flags = ['--matrix', 'as=4.1', '--matrix', 'num.partitions=7', '--matrix', 'brokers=3'];
+    const { stdout, stderr } = await run(flags, words);
+    assert.match(stdout, /"partitions": ?7/);
+    assert.match(stderr, /as Apache Kafka 4\.1[^]*without brokers=3/);
   },
   async 'the run says if the suite has gone round it'() {
     writeFileSync(join(home, '.testcontainers.properties'), 'tc.host=tcp\\://127.0.0.1\\:1\n');

@@ -2,6 +2,7 @@ import { parseArgs } from 'node:util';
 import { repository } from '../../support/brokers.ts';
 import { Tally } from '../../support/tally.ts';
 import { composeChecks } from './compose-checks.ts';
+import { containersChecks } from './containers-checks.ts';
 import { docker, IMAGE, Project } from './engine.ts';
 import { imageChecks } from './image-checks.ts';
 import { testcontainersChecks } from './testcontainers-checks.ts';
@@ -10,7 +11,7 @@ const { values } = parseArgs({
   options: { only: { type: 'string', default: '' }, image: { type: 'string' }, prepare: { type: 'boolean' } },
 });
 
-const checks = { ...imageChecks, ...composeChecks, ...(await testcontainersChecks()) };
+const checks = { ...imageChecks, ...composeChecks, ...containersChecks, ...(await testcontainersChecks()) };
 if (values.prepare === true) process.exit();
 
 await (values.image === undefined ? docker('build', '--tag', IMAGE, repository) : docker('tag', values.image, IMAGE));

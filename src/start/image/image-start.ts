@@ -69,7 +69,8 @@ export const clusterFolderNotes = (folder: string, { dataDir }: StartOptions, va
   folderNotes([folder], thisContainer(variables), dataDir !== undefined || namesFolder(variables));
 
 export const startedLine = (nodeId: number): string =>
-  `For tools that wait for the log of Apache Kafka: [KafkaServer id=${nodeId}] started (kafka.server.KafkaServer); ` +
+  'For tools that wait for the log of Apache Kafka: Awaiting socket connections on its listeners; Ready to serve as the new controller; ' +
+  `[KafkaServer id=${nodeId}] started (kafka.server.KafkaServer); ` +
   `Transitioning from RECOVERY to RUNNING; [KafkaRaftServer nodeId=${nodeId}] Kafka Server started (kafka.server.KafkaRaftServer)\n`;
 
 /** An advertised PLAINTEXT address that other containers can use, preferably that for brokers. Empty if there is none. */

@@ -61,7 +61,10 @@ export class ContainerRoutes {
         return sendLog(exchange, container, exchange.has('stream'), exchange.has('logs'));
       case 'POST start':
         if (container.isRunning) return exchange.send(304);
-        await lifecycle.start(container);
+        await lifecycle.start(container).catch(async (error: unknown) => {
+          if (container.creation.HostConfig.AutoRemove) await lifecycle.remove(container);
+          throw error;
+        });
         break;
       case 'POST stop':
         if (!container.isRunning) return exchange.send(304);

@@ -34,6 +34,8 @@ interface Forwarded {
   readonly networks: Map<string, Endpoint>;
   /** Its variables and its command. */
   readonly words: readonly string[];
+  /** Whether it has AutoRemove. */
+  readonly isTemporary: boolean;
 }
 
 const NAME = /^[a-zA-Z0-9][\w.-]*$/;
@@ -193,7 +195,7 @@ export class Daemon {
     return engine.forward<{ Id: string }>(exchange, async ({ Id }) => {
       const words = [...creation.Env, ...wordsOf(creation.Entrypoint), ...wordsOf(creation.Cmd)];
       const networks = await this.#endpointsOf(creation).catch(() => new Map<string, Endpoint>());
-      this.#forwarded.set(Id, { image, name, words, networks });
+      this.#forwarded.set(Id, { image, name, words, networks, isTemporary: creation.HostConfig.AutoRemove });
       if (!RYUK.test(partsOf(image).repository))
         summary.forwarded(role === 'kafka' ? `${image} as ${kafkaImage}` : image);
       return undefined;
@@ -207,7 +209,13 @@ export class Daemon {
         for (const each of this.#forwarded.values()) this.#checkReach(each, each.words, [container]);
       return this.#routes.serve(exchange, container, action);
     }
-    if (forwarded !== undefined && action === 'start') this.#checkReach(forwarded, forwarded.words);
+    try {
+      if (forwarded !== undefined && action === 'start') this.#checkReach(forwarded, forwarded.words);
+    } catch (error) {
+      // As after any failed start. `docker run --rm` waits for that.
+      if (forwarded?.isTemporary === true) await this.#engine?.ask('DELETE', `/containers/${name}`);
+      throw error;
+    }
     if (forwarded !== undefined && action === 'exec')
       this.#checkReach(forwarded, wordsOf((await exchange.json(CREATION)).Cmd));
     if (forwarded !== undefined && exchange.request.method === 'DELETE') forwarded.networks.clear();

@@ -125,7 +125,9 @@ export class Engine {
     const { request, response, upgraded, body } = exchange;
     const { 'transfer-encoding': _, ...others } = request.headers;
     const headers = body === undefined ? request.headers : { ...others, 'content-length': body.length };
-    const onward = this.#request(request.method ?? '', request.url ?? '', headers);
+    // Otherwise the engine could close the connection before the end of the request is written.
+    const connection = upgraded === undefined ? 'keep-alive' : 'Upgrade';
+    const onward = this.#request(request.method ?? '', request.url ?? '', { ...headers, connection });
     if (body === undefined) request.pipe(onward).flushHeaders();
     else onward.end(body);
     (upgraded ?? response).once('close', () => onward.destroy());

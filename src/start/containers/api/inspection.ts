@@ -16,6 +16,10 @@ const CONFIG = {
   ...{ Tty: false, OpenStdin: false, StdinOnce: false, Env: [], Cmd: null, Image: '', Volumes: null, WorkingDir: '' },
   ...{ Entrypoint: null, OnBuild: null, Labels: {} },
 };
+const HOST_CONFIG = {
+  ...{ RestartPolicy: { Name: 'no', MaximumRetryCount: 0 }, LogConfig: { Type: 'json-file', Config: {} } },
+  ...{ Privileged: false, ReadonlyRootfs: false, Memory: 0, NanoCpus: 0, ShmSize: 0, ExtraHosts: null },
+};
 const ADDRESSES = {
   ...{ EndpointID: '', Gateway: GATEWAY, IPAddress: CONTAINER_ADDRESS, IPPrefixLen: 24, MacAddress: '' },
   ...{ IPv6Gateway: '', GlobalIPv6Address: '', GlobalIPv6PrefixLen: 0 },
@@ -71,7 +75,7 @@ export function inspectionOf(container: HostedContainer): object {
     },
     ...{ ResolvConfPath: '', HostnamePath: '', HostsPath: '', LogPath: '', RestartCount: 0, Driver: 'ottla' },
     ...{ Platform: 'linux', MountLabel: '', ProcessLabel: '', AppArmorProfile: '', ExecIDs: null },
-    HostConfig: { ...HostConfig, NetworkMode: HostConfig.NetworkMode || 'bridge' },
+    HostConfig: { ...HOST_CONFIG, ...HostConfig, NetworkMode: HostConfig.NetworkMode || 'bridge' },
     ...{ GraphDriver: { Name: 'ottla', Data: {} }, Mounts: mountsOf(container) },
     Config: {
       ...{ ...CONFIG, ...config, Hostname: service.hostname, Labels: container.labels },
