@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { createServer, request, type IncomingMessage } from 'node:http';
+import { createServer, request, type IncomingMessage, type ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { parseArgs } from 'node:util';
-import * as fc from 'fast-check';
 import { packTar } from 'modern-tar';
+import { fc } from '../../../test/support/fast-check.ts';
 import { until } from '../../../test/support/until.ts';
 import { repository } from '../../support/brokers.ts';
 import { Tally } from '../../support/tally.ts';
@@ -28,6 +28,11 @@ const WRITE_AND_READ = [
 const home = mkdtempSync(join(tmpdir(), 'ottla-containers-'));
 const ENGINE = join(home, 'engine.sock');
 const env = { ...process.env, HOME: home, XDG_STATE_HOME: home, DOCKER_HOST: `unix://${ENGINE}` };
+
+/** The fields of all responses that the checks read. */
+interface Answer extends Readonly<Record<'Id' | 'message' | 'url', string>> {
+  readonly NetworkSettings: { readonly Ports: { '9092/tcp': [{ HostIp: string; HostPort: string }] } };
+}
 
 function run(flags: string[], words: string[]): Promise<{ code: unknown; stdout: string; stderr: string }> {
   return new Promise((resolve) =>
@@ -57,7 +62,7 @@ async function openRun() {
     const bytes = body instanceof Uint8Array || typeof body === 'string' ? body : JSON.stringify(body);
     const [response] = (await once(request({ socketPath, method, path }).end(bytes), 'response')) as [IncomingMessage];
     const answer = await text(response);
-    return { status: response.statusCode, answer, json: () => JSON.parse(answer) };
+    return { status: response.statusCode, answer, json: () => JSON.parse(answer) as Answer };
   }
   const create = async (body: object): Promise<string> => (await call('POST', '/containers/create', body)).json().Id;
   return { child, socketPath, call, create, [Symbol.dispose]: () => void child.stdin.end() };
@@ -66,19 +71,24 @@ async function openRun() {
 /** Records the creations, and echoes an upgraded connection. It has every network, and Ottla's image on request. */
 async function openEngine(hasImage: boolean) {
   const created: { Image: string; Env?: string[]; HostConfig?: { Binds: string[] } }[] = [];
-  const server = createServer(async (incoming, response) => {
+  async function answer(incoming: IncomingMessage, response: ServerResponse): Promise<unknown> {
     const [url = '', body] = [incoming.url, await text(incoming)];
     if (url.endsWith('/containers/create'))
-      return response.writeHead(201).end(`{"Id":"real${created.push(JSON.parse(body))}"}`);
+      return response.writeHead(201).end(`{"Id":"real${created.push(JSON.parse(body) as (typeof created)[number])}"}`);
     if (url.includes('/images/ottla')) return response.writeHead(hasImage ? 200 : 404).end('{}');
     if (url.includes('/logs')) return void response.write('first line');
     if (url.includes('/containers/json')) return response.end('[{"Id":"real1"}]');
     return response.end(JSON.stringify({ Id: 'id-of-net', Name: 'net', url }));
-  });
-  server.on('upgrade', async (incoming, socket: Duplex) => {
-    socket.write(`HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n${await text(incoming)}`);
-    socket.pipe(socket);
-  });
+  }
+  const server = createServer((...both) => void answer(...both));
+  server.on(
+    'upgrade',
+    (incoming, socket: Duplex) =>
+      void text(incoming).then((body) => {
+        socket.write(`HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n${body}`);
+        socket.pipe(socket);
+      }),
+  );
   await once(server.listen(ENGINE), 'listening');
   return { created, [Symbol.dispose]: () => void server.close().closeAllConnections() };
 }
@@ -93,7 +103,7 @@ const checks: Record<string, () => Promise<void>> = {
   async 'Testcontainers for Node'() {
     const words = [
       process.execPath,
-      join(import.meta.dirname, 'node-suite.ts'),
+      join(import.meta.dirname, 'node-suite.mjs'),
       (await testcontainersForNode()).folder,
     ];
     await assertRuns(words, 'apache/kafka:4.0.0 as Apache Kafka 4.0 (3 containers)', ['--topics', 'of-run']);
@@ -147,10 +157,10 @@ const checks: Record<string, () => Promise<void>> = {
     await ottla.call('POST', `/containers/${id}/start`);
     const [binding] = (await ottla.call('GET', `/containers/${id}/json`)).json().NetworkSettings.Ports['9092/tcp'];
     assert.equal(binding.HostIp, '127.0.0.1');
-    await assertServes(binding.HostPort);
+    await assertServes(Number(binding.HostPort));
     ottla.child.kill('SIGKILL');
     await until(() => !existsSync(ottla.socketPath), 'the socket is gone');
-    await assert.rejects(assertServes(binding.HostPort), /Connection error/);
+    await assert.rejects(assertServes(Number(binding.HostPort)), /Connection error/);
   },
   async 'bad requests get an error in the form of Docker'() {
     using ottla = await openRun();
@@ -181,7 +191,7 @@ const checks: Record<string, () => Promise<void>> = {
     );
     const isAnswered = async (changes: object): Promise<boolean> =>
       (await ottla.call('POST', '/containers/create', { ...KAFKA, ...changes })).status !== 500;
-    await fc.assert(fc.asyncProperty(fc.dictionary(fields, fc.jsonValue(), { maxKeys: 2 }), isAnswered), { seed: 1 });
+    await fc.assert(fc.asyncProperty(fc.dictionary(fields, fc.jsonValue(), { maxKeys: 2 }), isAnswered));
   },
   async 'other containers go to the engine, with their streams and upgrades'() {
     using engine = await openEngine(false);
@@ -196,19 +206,21 @@ const checks: Record<string, () => Promise<void>> = {
       (await ottla.call('POST', '/v1.47/containers/real1/stop?t=1')).json().url,
       '/v1.47/containers/real1/stop?t=1',
     );
-    const [log] = await once(request({ socketPath, path: '/containers/real1/logs?follow=1' }).end(), 'response');
+    const [log] = (await once(request({ socketPath, path: '/containers/real1/logs?follow=1' }).end(), 'response')) as [
+      IncomingMessage,
+    ];
     assert.equal(String((await once(log, 'data'))[0]), 'first line');
     const headers = { connection: 'Upgrade', upgrade: 'tcp' };
-    const [, socket, head] = await once(
+    const [, socket, head] = (await once(
       request({ socketPath, method: 'POST', path: '/exec/a/start', headers }).end('{}'),
       'upgrade',
-    );
-    assert.equal(`${head}${await text(socket.end('input'))}`, '{}input');
+    )) as [IncomingMessage, Duplex, Buffer];
+    assert.equal(`${head.toString()}${await text(socket.end('input'))}`, '{}input');
     const own = await ottla.create(KAFKA);
-    assert.deepEqual(
-      (await ottla.call('GET', '/containers/json?all=1')).json().map(({ Id }: { Id: string }) => Id),
-      [own, 'real1'],
-    );
+    assert.partialDeepStrictEqual((await ottla.call('GET', '/containers/json?all=1')).json(), [
+      { Id: own },
+      { Id: 'real1' },
+    ]);
   },
   async "a Kafka that a real container must reach gets Ottla's image, or a refusal"() {
     for (const hasImage of [false, true]) {

@@ -46,9 +46,7 @@ export async function startContainersServer(
   const server = spawn(process.execPath, words, { env, stdio: ['pipe', 'pipe', 'inherit'] });
   const exited = once(server, 'exit');
   const { value: line } = await createInterface(server.stdout)[Symbol.asyncIterator]().next();
-  const { dockerHost } = JSON.parse(
-    (line as string | undefined) ?? refuse('--containers', 'could not start its server'),
-  ) as ContainersEvent;
+  const { dockerHost } = JSON.parse(line ?? refuse('--containers', 'could not start its server')) as ContainersEvent;
   return {
     variables: {
       ...{
@@ -58,7 +56,7 @@ export async function startContainersServer(
         DOCKER_CERT_PATH: undefined,
       },
       // For ottla-switch.
-      OTTLA_CONTAINERS: line as string,
+      OTTLA_CONTAINERS: line,
       // A library that runs in a container would look for the ports at its gateway.
       ...{ TESTCONTAINERS_HOST_OVERRIDE: 'localhost', TESTCONTAINERS_CONNECTION_MODE: 'docker_host' },
     },

@@ -16,7 +16,8 @@ import { openLog } from '../../process/index.ts';
 import { ZOOKEEPER, type ComposeOptions, type ScriptResult } from '../../settings/index.ts';
 import { Cluster } from './cluster.ts';
 import { CONTROL_LABEL, type HostedContainer } from './container.ts';
-import { openPlaceholder, openRedpandaAdmin } from './small-servers.ts';
+import { openRedpandaAdmin } from './redpanda-admin.ts';
+import { openPlaceholder } from './small-servers.ts';
 import type { Summary } from './summary.ts';
 
 export interface BrokersOptions extends Pick<ComposeOptions, 'startedBy' | 'evidence'> {

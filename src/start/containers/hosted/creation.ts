@@ -37,7 +37,9 @@ export const CREATION = v.looseObject({
 export type Creation = v.InferOutput<typeof CREATION>;
 
 export const variablesOf = (entries: readonly string[]): Record<string, string> =>
-  Object.fromEntries(entries.filter((each) => each.includes('=')).map((each) => each.split(/=(.*)/s, 2)));
+  Object.fromEntries(
+    entries.filter((each) => each.includes('=')).map((each) => each.split(/=(.*)/s, 2) as [string, string]),
+  );
 
 export const wordsOf = (given: Creation['Cmd']): string[] => [given ?? []].flat();
 

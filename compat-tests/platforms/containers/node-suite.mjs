@@ -20,13 +20,11 @@ const SCRIPT = 'kafka-topics --bootstrap-server localhost:9092';
 const folder = mkdtempSync(join(tmpdir(), 'ottla-containers-'));
 after(() => rmSync(folder, { recursive: true }));
 
-type Started = ReturnType<typeof GenericContainer>;
-const sh = (container: Started, line: string) => container.exec(['sh', '-c', line]);
-const inDocker = async (container: Started) => (await getContainerRuntimeClient()).container.getById(container.getId());
-const endOf = (port: number, topic: string) =>
-  withAdmin(port, async (admin) => (await admin.fetchTopicOffsets(topic))[0]?.high);
+const sh = (container, line) => container.exec(['sh', '-c', line]);
+const inDocker = async (container) => (await getContainerRuntimeClient()).container.getById(container.getId());
+const endOf = (port, topic) => withAdmin(port, async (admin) => (await admin.fetchTopicOffsets(topic))[0]?.high);
 
-async function send(port: number, topic: string): Promise<void> {
+async function send(port, topic) {
   const producer = new kafkajs.Kafka({ brokers: [`localhost:${port}`], logLevel: 0 }).producer({
     createPartitioner: kafkajs.Partitioners.DefaultPartitioner,
   });
@@ -35,8 +33,8 @@ async function send(port: number, topic: string): Promise<void> {
 }
 
 describe('a KafkaContainer with ZooKeeper', () => {
-  let kafka: Started;
-  let port: number;
+  let kafka;
+  let port;
   before(async () => {
     kafka = await new KafkaContainer(CP_KAFKA).withEnvironment({ KAFKA_NUM_PARTITIONS: '3' }).start();
     port = kafka.getMappedPort(9093);
@@ -63,7 +61,7 @@ describe('a KafkaContainer with ZooKeeper', () => {
   });
 
   it('tells an open port from a closed one', async () => {
-    const codes = (each: number) => [
+    const codes = (each) => [
       `nc -z localhost ${each}`,
       `</dev/tcp/localhost/${each}`,
       `grep -i :${each.toString(16)} /proc/net/tcp*`,
@@ -119,7 +117,7 @@ it('takes a key store and a user, with ZooKeeper and with KRaft', async () => {
   const sasl = { mechanism: 'SCRAM-SHA-512', user: { name: 'app', password: 'secret' } };
   for (const image of [CP_KAFKA, 'confluentinc/cp-kafka:8.0.0']) {
     await using kafka = await new KafkaContainer(image).withSaslSslListener({ port: 9096, sasl, keystore }).start();
-    const signIn = (password: string) =>
+    const signIn = (password) =>
       assertServes(kafka.getMappedPort(9096), {
         ssl: { ca },
         sasl: { mechanism: 'scram-sha-512', username: 'app', password },
@@ -161,7 +159,7 @@ it('joins a ZooKeeper, a Kafka and a registry on a network', async () => {
 
 it('makes one cluster of three voters, which loses no record with a broker', async () => {
   const network = await new Network().start();
-  const start = (id: number) =>
+  const start = (id) =>
     new GenericContainer('apache/kafka:4.0.0')
       .withNetwork(network)
       .withNetworkAliases(`kafka${id}`)
