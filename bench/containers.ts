@@ -70,8 +70,8 @@ async function compare(
 ): Promise<void> {
   const [own, others]: [number[], number[]] = [[], []];
   for (let round = 0; round < rounds; round++)
-    if (round % 2 === 0) (own.push(await ottla()), others.push(await other()));
-    else (others.push(await other()), own.push(await ottla()));
+    for (const each of round % 2 === 0 ? [ottla, other] : [other, ottla])
+      (each === ottla ? own : others).push(await each());
   const cells = [own[0] ?? 0, median(own), median(others)].map(Math.round);
   console.log(`| ${what} | ${cells.join(' | ')} | ${(median(own) / median(others)).toFixed(2)} |`);
 }

@@ -3,6 +3,7 @@ import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createServer, request, type IncomingMessage, type ServerResponse } from 'node:http';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -161,6 +162,19 @@ const checks: Record<string, () => Promise<void>> = {
     ottla.child.kill('SIGKILL');
     await until(() => !existsSync(ottla.socketPath), 'the socket is gone');
     await assert.rejects(assertServes(Number(binding.HostPort)), /Connection error/);
+  },
+  async 'a port accepts connections while a script waits for its file, as older modules for Go need'() {
+    using ottla = await openRun();
+    const id = await ottla.create({
+      ...KAFKA,
+      Cmd: ['sh', '-c', 'until [ -f /go ]; do sleep 0.1; done; /etc/kafka/docker/run'],
+    });
+    await ottla.call('POST', `/containers/${id}/start`);
+    const [{ HostPort }] = (await ottla.call('GET', `/containers/${id}/json`)).json().NetworkSettings.Ports['9092/tcp'];
+    await once(connect(Number(HostPort), 'localhost').resume(), 'close');
+    await ottla.call('PUT', `/containers/${id}/archive?path=/`, await packTar([{ header: { name: 'go', size: 0 } }]));
+    assert.match((await ottla.call('GET', `/containers/${id}/logs?stdout=1`)).answer, /Kafka Server started/);
+    await assertServes(Number(HostPort));
   },
   async 'bad requests get an error in the form of Docker'() {
     using ottla = await openRun();

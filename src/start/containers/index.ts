@@ -31,7 +31,8 @@ export async function serveContainers(options: BrokersOptions & { readonly kafka
   renewPrivateFolder(folder);
   const isWindows = process.platform === 'win32';
   const socket = isWindows ? `//./pipe/${basename(folder)}` : join(folder, 'docker.sock');
-  const summary = new Summary();
+  const print = (line: string): void => void process.stderr.write(`ottla: ${line}\n`);
+  const summary = new Summary(options.startedBy && print);
   const lifecycle = new Lifecycle(options, interpreter, summary);
   const engine = typeof found === 'string' ? new WithoutEngine(found) : found;
   const daemon = new Daemon({ lifecycle, summary, engine, socket, kafkaImage: options.kafkaImage });
@@ -64,16 +65,10 @@ export async function serveContainers(options: BrokersOptions & { readonly kafka
     lifecycle.remove(each).catch((error) => summary.add(messageOf(error))),
   );
   await within(systemClock, END_MS, Promise.all(removals), undefined);
-  const isBypassed = options.startedBy === undefined && testcontainersProperties().has('tc.host');
-  const lines = [
-    ...(isUsed
-      ? summary.lines
-      : options.startedBy
-        ? []
-        : ['warning: no program has used DOCKER_HOST, so no container was Ottla']),
-    ...(isBypassed
-      ? [`warning: Testcontainers prefers tc.host in ${PROPERTIES_FILE} to DOCKER_HOST: remove that line`]
-      : []),
-  ];
-  process.stderr.write(lines.map((line) => `ottla: ${line}\n`).join(''), () => process.exit(0));
+  if (options.startedBy === undefined) {
+    (isUsed ? summary.lines : ['warning: no program has used DOCKER_HOST, so no container was Ottla']).forEach(print);
+    if (testcontainersProperties().has('tc.host'))
+      print(`warning: Testcontainers prefers tc.host in ${PROPERTIES_FILE} to DOCKER_HOST: remove that line`);
+  }
+  process.stderr.write('', () => process.exit(0));
 }

@@ -69,6 +69,8 @@ export class WithoutEngine {
         });
       case 'GET /images/json':
         return exchange.send(200, []);
+      case 'GET /volumes':
+        return exchange.send(200, { Volumes: [], Warnings: null });
       case 'GET /networks': {
         const passes = ({ Id, Name, Labels }: Network): boolean =>
           exchange.passes({

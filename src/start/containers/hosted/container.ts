@@ -7,6 +7,7 @@ import { mountedText, type loadInterpreter, type Mount, type Service } from '../
 import { ContainerLog } from './container-log.ts';
 import { serviceOf, type Creation } from './creation.ts';
 import { imageFiles, type HostedRole } from './image-files.ts';
+import { WaitingPorts } from './waiting-ports.ts';
 
 /** What a program of the container keeps open. */
 export interface Server {
@@ -49,6 +50,7 @@ export class HostedContainer extends EventEmitter<Record<'changed' | 'idle' | 'e
   /** The ports that listen, with their ports on the host; undefined for one that only seems to. */
   readonly openPorts = new Map<number, number | undefined>();
   readonly servers: Server[] = [];
+  readonly waitingPorts = new WaitingPorts();
   /** Its published ports are known from the first start on. */
   service: Service;
   status: 'created' | 'running' | 'paused' | 'exited' = 'created';

@@ -87,6 +87,7 @@ export class Lifecycle {
   /** Rejects with DockerError. */
   async copy(container: HostedContainer, folder: string, archive: Buffer): Promise<void> {
     if (container.isRunning) container.copyingUntilMs = systemClock.elapsed() + COPYING_MS;
+    await container.waitingPorts.close();
     await unpack(container, folder, archive);
     container.emit('changed');
   }
@@ -110,6 +111,7 @@ export class Lifecycle {
       await stopServers();
       // A start that was in progress has opened more.
       await this.#mainCommands.get(container);
+      await container.waitingPorts.close();
       await stopServers();
       container.openPorts.clear();
       container.portsChanged();
@@ -151,8 +153,12 @@ export class Lifecycle {
     const { withImage, files, life } = container;
     const signal = AbortSignal.any([life.signal, command.signal ?? []].flat());
     const service = { ...withImage, environment: { ...withImage.environment, ...variables }, workingFolder: folder };
-    const sleep: Live['sleep'] = (ms, ending, isPolling) =>
-      this.#sleep(container, ms, ending, print === undefined ? 'other' : isPolling ? 'polling' : 'main');
+    const sleep: Live['sleep'] = async (ms, ending, isPolling) => {
+      const kind = print === undefined ? 'other' : isPolling ? 'polling' : 'main';
+      if (kind === 'polling' && container.servers.length === 0)
+        await container.waitingPorts.open(service.ports.map(({ port }) => port));
+      return this.#sleep(container, ms, ending, kind);
+    };
     const request = async (sent: Request): Promise<Response> => {
       const url = new URL(sent.url);
       url.host = `localhost:${routeOf(container, { host: url.hostname, port: Number(url.port) }).port}`;

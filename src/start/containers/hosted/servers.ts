@@ -62,6 +62,7 @@ export class Servers {
     const [written] = valuesOf(call.args, '--write-properties');
     while (written === undefined && role !== 'zookeeper' && systemClock.elapsed() < container.copyingUntilMs)
       await sleep(systemClock, CHECK_MS);
+    await container.waitingPorts.close();
     try {
       const service = await this.#serviceOf(container, call);
       if (written !== undefined) {

@@ -7,7 +7,15 @@ export class Summary {
   readonly #forwarded = new Set<string>();
   readonly #lines = new Set<string>();
 
+  readonly #print: ((line: string) => void) | undefined;
+
+  /** @param print gets each line at once, for a JVM, which has ended before the summary */
+  constructor(print: ((line: string) => void) | undefined) {
+    this.#print = print;
+  }
+
   hosted({ id, service }: HostedContainer, what: string): void {
+    this.#print?.(printable(`${service.image} is Ottla, as ${what}`));
     this.#hosted.getOrInsertComputed(`${service.image} as ${what}`, () => new Set()).add(id);
   }
 
@@ -27,6 +35,7 @@ export class Summary {
   }
 
   add(line: string): void {
+    if (!this.#lines.has(printable(line))) this.#print?.(printable(line));
     this.#lines.add(printable(line));
   }
 
