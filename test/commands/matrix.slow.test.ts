@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { COMMAND, endAll, ottla } from '../support/command.ts';
+import { until } from '../support/until.ts';
 
 let folder = '';
 beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'ottla-matrix-'))));
@@ -84,6 +85,8 @@ test.each([
   ['--matrix num.partition=1,2', 'such as num.partitions'],
   ['--matrix brokers=1,3 --data-dir data', 'new cluster in memory'],
   ['--junit matrix.xml', '--junit needs --matrix'],
+  ['--strict --matrix ottla.strict=false', 'both --matrix and another flag set ottla.strict'],
+  ['--matrix as=3.9 brokers=3', 'brokers=3 needs a flag of its own'],
 ])(
   '%s is refused',
   async (flags, text) => {
@@ -117,3 +120,26 @@ test('the rules of a coverage provoke the errors that it misses', async () => {
     Produce: { versions: { 7: 14 }, errors: Object.fromEntries(open.map(({ error }) => [error, 2])) },
   });
 }, 120_000);
+
+test('a flag leaves one cell of the file for a report, whose values precede those of the cluster', async () => {
+  const file =
+    'cluster: { strict: true }\nmatrix:\n  as: [2.8, 3.9]\n  ottla.strict: [false]\n  log.retention.ms: [9223372036854775807]\n';
+  writeFileSync(join(folder, 'ottla.yaml'), file);
+  const { code, output } = await run(
+    '--as 3.9 --junit matrix.xml',
+    'console.log("strict:", JSON.parse(env.RUN_BY_OTTLA).strict)',
+  );
+  expect([code, output]).toEqual([0, expect.stringContaining('strict: undefined')]);
+  expect(read('matrix.xml')).toContain('as=3.9 ottla.strict=false log.retention.ms=9223372036854775807');
+});
+
+test('a cell that a signal ends is no failure', async () => {
+  const words = ['run', '--matrix', 'as=3.9,4.4', '--', 'sh', '-c', 'echo running; sleep 60'];
+  const running = ottla(words, { cwd: folder });
+  await until(() => running.output().includes('running'), 'the command runs');
+  running.process.kill('SIGINT');
+  expect([await running.ended, running.output()]).toEqual([
+    130,
+    expect.stringMatching(/3\.9 +interrupted.*\n4\.4 +not run/),
+  ]);
+});

@@ -63,6 +63,22 @@ describe('a broker that imitates an older release', () => {
     expect(finalizedFeatures.map((feature) => feature.name)).not.toContain(name);
   });
 
+  test('lets a client repeat ApiVersions with an earlier version before it signs in', async () => {
+    const config = {
+      listeners: 'SASL_PLAINTEXT://localhost:0',
+      'inter.broker.listener.name': 'SASL_PLAINTEXT',
+      'sasl.enabled.mechanisms': 'SCRAM-SHA-256',
+    };
+    const kafka = await broker({ as: '2.8', config });
+    const wire = await client(kafka);
+    wire.send(
+      Buffer.concat(encodeRequestFrame(ApiVersions.request, 4, { correlationId: 7, clientId: 'test' }, software)),
+    );
+    await wire.frame();
+    expect(await wire.request(ApiVersions, 3, software)).toMatchObject({ errorCode: 0 });
+    expect(kafka.requests()[0]?.answer).toMatchObject({ errorCode: UNSUPPORTED_VERSION });
+  });
+
   test('responds to a later version of ApiVersions with its supported versions', async () => {
     const wire = await client(await broker({ as: '2.8' }));
     const header = { correlationId: 7, clientId: 'test' };

@@ -37,10 +37,15 @@ export function matrixOfRun(command: Command, { options, matrix: ofFiles = new M
   const flags = command.opts<StartFlags & { junit?: string; summary?: string }>();
   if (flags.cell !== undefined) return new Map();
   const ofFlags = [...(flags.matrix || [])];
-  for (const [axis] of ofFlags)
-    if (valueOfAxis(flags, axis) !== undefined)
+  for (const [axis, values] of ofFlags)
+    if (values.some((value) => value !== (valueOfAxis(flags, axis) ?? value)))
       command.error(`error: both --matrix and another flag set ${axis}: remove one`);
-  const open = flags.matrix === false ? [] : [...ofFiles].filter(([axis]) => valueOfAxis(flags, axis) === undefined);
+  const hasReport = (flags.junit ?? flags.summary) !== undefined;
+  // A report has a cell even if the flags leave only one.
+  const open = [...(flags.matrix === false ? [] : ofFiles)].flatMap(([axis, values]): [string, readonly string[]][] => {
+    const ofFlag = valueOfAxis(flags, axis);
+    return ofFlag === undefined ? [[axis, values]] : hasReport ? [[axis, [ofFlag]]] : [];
+  });
   const matrix = new Map([...open, ...ofFlags]);
   if (matrix.size === 0) {
     for (const name of ['junit', 'summary'] as const)

@@ -34,7 +34,7 @@ export async function reportMatrix(
     verdictOf(each),
     each.code === undefined ? '' : `${each.seconds.toFixed(1)} s`,
   ]);
-  const failed = results.filter(({ code = 0 }) => code !== 0);
+  const failed = results.filter(({ code = 0, isInterrupted }) => code !== 0 && !isInterrupted);
   const commands = failed.map(({ command }) => command);
   const total = `${results.filter(({ code }) => code === 0).length} of ${results.length} cells passed`;
   const notes = results.flatMap((each) => each.notes.map((note) => `${nameOf(each)}: ${note}`));
@@ -64,7 +64,8 @@ const nameOf = ({ cell }: CellResult): string => settingsOfCell(cell).join(' ');
 
 const markdownText = (text: string): string => text.replace(/[\\`*_[\]<>|&~]/g, '\\$&').replace(/\s+/g, ' ');
 
-function verdictOf({ code, notes }: CellResult): string {
+function verdictOf({ code, notes, isInterrupted }: CellResult): string {
+  if (isInterrupted) return 'interrupted';
   if (code === undefined) return 'not run';
   if (code !== 0) return `failed with exit code ${code}`;
   return notes.length === 0 ? 'passed' : 'passed, with a note';
@@ -74,7 +75,7 @@ function testCaseOf(result: CellResult): Parameters<typeof junitXml>[1][number] 
   const { code, seconds, notes, command } = result;
   const common = { name: nameOf(result), seconds };
   const attributes = { message: verdictOf(result) };
-  if (code === undefined) return { ...common, result: { tag: 'skipped', attributes } };
+  if (code === undefined || result.isInterrupted) return { ...common, result: { tag: 'skipped', attributes } };
   if (code !== 0)
     return {
       ...common,

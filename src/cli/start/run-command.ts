@@ -64,7 +64,11 @@ export function runCommand(): Command {
   return refuseRepeatedFlags(command).action(async (words: string[]) => {
     // Otherwise a flag such as --secure could take the program as its value.
     if (process.argv.at(-words.length - 1) !== '--')
-      command.error('error: write -- before the command: ottla run -- npm test');
+      command.error(
+        process.argv.includes('--') && words[0]?.includes('=') === true
+          ? `error: ${words[0]} needs a flag of its own, such as --matrix`
+          : 'error: write -- before the command: ottla run -- npm test',
+      );
     const start = await startOf(command, 'run');
     const { options: launched } = start;
     await checkKinds(command, launched.allowFindings);

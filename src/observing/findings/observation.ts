@@ -119,7 +119,7 @@ export class Observation {
     const link = this.#clients.linkOf(exchange, nodeId);
     const request: SeenRequest = {
       api: exchange.api.name,
-      version: exchange.version,
+      version: exchange.sentVersion,
       client: link.client,
       link,
       order: ++this.#order,

@@ -13,6 +13,6 @@ export function checkVersion(report: Report, { api, sentVersion: version }: Exch
     client: request.client,
     message: `The client sent ${api.name} version ${version}. Kafka 4 needs at least version ${lowest}, and closes the connection.`,
     fix: FIXES.newerClient,
-    requests: [{ ...request, version }],
+    requests: [request],
   });
 }

@@ -65,7 +65,8 @@ interface Doubt extends Place {
   readonly request: SeenRequest;
   readonly first: SentRecord;
   readonly recordCount: number;
-  readonly reason: string;
+  /** The failure of the request that stored the first copy, or else of the first request. */
+  reason: string;
   /** Only a request that arrives after the failure can be a retry. */
   readonly failedMs: number;
   /** Where the record was appended. */
@@ -147,6 +148,8 @@ export class Retries implements Check {
         const doubt = original ?? open?.get(contentKey(batch, record));
         if (doubt === undefined || (doubt !== original && request.arrivedMs < doubt.failedMs)) continue;
         sentOrder = Math.min(sentOrder, doubt.request.order);
+        if (failure !== undefined && batch.baseOffset !== undefined && doubt.copies.length === 0)
+          doubt.reason = failure;
         if (batch.baseOffset !== undefined) this.#copied(doubt, copyOf(batch, batch.baseOffset, record, request));
         if (failure === undefined) this.#forget(doubt);
       }
@@ -249,7 +252,7 @@ export class Retries implements Check {
       severity: isProven ? 'error' : 'warning',
       client: request.client,
       message:
-        `A batch of ${counted(recordCount, 'record')} ${isIdempotent ? 'with' : 'without'} idempotence ${isProven ? 'was' : 'may have been'} stored twice: ` +
+        `A batch of ${counted(recordCount, 'record')} ${isIdempotent ? 'with' : 'without'} idempotence ${isProven ? 'was' : 'may have been'} stored ${copies.length > 2 ? `${copies.length} times` : 'twice'}: ` +
         `${reason}, and ${isIdempotent ? 'a producer with a new id, epoch or sequence' : 'the client'} sent the same key, value and headers again. ` +
         `The copies begin at ${one} and ${other}.`,
       fix: isIdempotent ? FIXES.oneSession : FIXES.idempotence,

@@ -31,6 +31,8 @@ export class ConnectionContext {
   lastClientId: string | null = null;
   /** The version that the client has sent, while a request begins that was rewritten from a version which Kafka 4 lacks. */
   removedVersion: number | undefined;
+  /** Whether the imitated release has refused the version of the last ApiVersions request, which the client then repeats. */
+  repeatsApiVersions = false;
   /** Set by a handler that is about to close the connection: later requests must not start. */
   isRefused = false;
   /** Reads no further requests for this time, ms. Set by the connection. */

@@ -159,7 +159,7 @@ export class SignIn implements Requests {
       const { authBytes } = decodeMessage(SaslAuthenticate.request, apiVersion, body);
       return this.#step(state, authBytes, header);
     }
-    if (apiKey === ApiVersions.request.apiKey && state.name === 'new') {
+    if (apiKey === ApiVersions.request.apiKey && (state.name === 'new' || connection.repeatsApiVersions)) {
       if (isSupported(header)) this.#state = { name: 'handshake' };
       return this.#requests.begin(frame, connection, arrivedMs);
     }

@@ -20,7 +20,9 @@ export function asRelease(release: Release): Interceptor {
     if (frame.length < HEADER_BYTES || isNode(connection)) return run();
     const [apiKey, version] = [frame.readInt16BE(0), frame.readInt16BE(2)];
     const range = release.versions.get(apiKey);
-    if (range === undefined || version < range[0] || version > range[1])
+    const isRefused = range === undefined || version < range[0] || version > range[1];
+    connection.repeatsApiVersions = isRefused && apiKey === API_VERSIONS;
+    if (isRefused)
       return apiKey === API_VERSIONS && range !== undefined ? otherVersion(frame, range) : refused(apiKey, version);
     if (apiKey !== API_VERSIONS) return run();
     return run((reply) => (isNode(connection) ? reply : inCommon(reply as Input<typeof ApiVersionsResponse>, release)));

@@ -16,6 +16,8 @@ export interface CellResult {
   readonly cell: Cell;
   /** Undefined if a signal has ended the matrix before this cell. */
   readonly code: number | undefined;
+  /** Whether a signal has ended it, so that its code is no result. */
+  readonly isInterrupted: boolean;
   readonly seconds: number;
   /** What the cell has not tested. */
   readonly notes: readonly string[];
@@ -82,7 +84,15 @@ export async function runMatrix(
     const code = runs.received === undefined ? await runs.run(flags) : undefined;
     const notes = new Set(readFileIfThere(diskFileSystem, ofRun.notesFile)?.toString().trim().split('\n'));
     const seconds = (systemClock.elapsed() - startMs) / 1000;
-    results.push({ cell, code, seconds, notes: [...notes], command: commandOfCell(runs, cell, turbulence) });
+    const isInterrupted = code !== undefined && runs.received !== undefined;
+    results.push({
+      cell,
+      code,
+      isInterrupted,
+      seconds,
+      notes: isInterrupted ? [] : [...notes],
+      command: commandOfCell(runs, cell, turbulence),
+    });
   }
   return { results, received: runs.received };
 }

@@ -2,6 +2,7 @@
 import { mergeProperties } from '../../config/index.ts';
 import { propertiesOf } from '../../input/index.ts';
 import type { ClusterSettings, Contents } from '../../operations/target/index.ts';
+import { imitationConfigs } from '../../server/index.ts';
 import { CLUSTER_FLAGS, longFlag, type ClusterFlagName } from './cluster-flags.ts';
 import { SUPER_USER, type Caller, type SignInWay, type StartFlags } from './start-options.ts';
 
@@ -96,7 +97,8 @@ export function withCluster(flags: StartFlags, cluster: ClusterSettings, caller:
     const value =
       stated === undefined ? undefined : name === 'config' ? configsOf(cluster) : flagValue(name, stated, isForTests);
     const isGiven = ON_BY_DEFAULT.includes(name) ? flags[name] === false : flags[name] !== undefined;
-    if (value === undefined || (isGiven && name !== 'config')) continue;
+    const isInConfig = name === 'strict' && flags.config?.has(imitationConfigs.strict) === true;
+    if (value === undefined || isInConfig || (isGiven && name !== 'config')) continue;
     const fitsCompose =
       name === 'compose' ? caller !== 'kit' : name !== 'port' || value === 0 || flags.compose === undefined;
     if (!fitsCompose || REPLACED_BY[name]?.(flags) !== undefined) displaced.push(name);

@@ -29,6 +29,7 @@ export function axisProblem(axis: string, values: readonly string[]): string | u
     return wrong === undefined ? undefined : `${axis} must be ${expected}, not '${wrong}'`;
   }
   if (axis === IMITATED_RELEASE) return `write as instead of ${axis}`;
+  if (axis === 'strict') return `write ${imitationConfigs.strict} instead of strict`;
   if (OF_NODES.includes(axis)) return `${axis} is no axis, because each cell has new nodes`;
   if (definitionOf(axis) === undefined && axis !== imitationConfigs.strict) {
     const [similar] = similarNames(axis, [...CHOICES.keys(), imitationConfigs.strict, ...brokerConfigs.keys()]);
@@ -57,8 +58,9 @@ export const settingsOfCell = (cell: Cell): string[] =>
   Object.entries(cell).map(([axis, value]) => `${axis}=${value.includes(',') || value === '' ? `[${value}]` : value}`);
 
 /** What the flags say about an axis. Undefined if they leave it open. */
-export function valueOfAxis({ as, brokers, signIn, config }: StartFlags, axis: string): string | undefined {
+export function valueOfAxis({ as, brokers, signIn, strict, config }: StartFlags, axis: string): string | undefined {
   if (axis === 'as') return as ?? config?.get(IMITATED_RELEASE);
+  if (axis === imitationConfigs.strict && strict === true) return 'true';
   if (axis === 'brokers') return brokers?.toString();
   return axis === 'sign-in' ? signIn : config?.get(axis);
 }
@@ -69,6 +71,7 @@ export function withCell(flags: StartFlags, cell: Cell): StartFlags {
   return {
     ...flags,
     ...(as !== undefined && { as }),
+    ...(config[imitationConfigs.strict] === 'true' && { strict: true }),
     ...(brokers !== undefined && { brokers: Number(brokers) }),
     ...(signIn !== undefined && { signIn: signIn as SignInWay }),
     config: new Map([...(flags.config ?? []), ...Object.entries(config)]),

@@ -1,7 +1,7 @@
 import { isoTime, systemClock, type Clock } from '../../base/index.ts';
 import type { Interceptor } from '../../server/index.ts';
-import { decodeMessage, isInMemory, readResponseHeader, WireError, type Chunk } from '../../wire/index.ts';
-import { apis } from '../../wire/messages/index.ts';
+import { decodeMessage, ErrorCode, isInMemory, readResponseHeader, WireError, type Chunk } from '../../wire/index.ts';
+import { apis, ApiVersions } from '../../wire/messages/index.ts';
 import type { RecordedRequest } from '../api/index.ts';
 import { Exchange } from '../../observing/index.ts';
 import { hiddenAnswer, hiddenRequest, mayHaveSecrets } from './secrets.ts';
@@ -134,8 +134,12 @@ export function decoded(frames: RecordedFrames): RecordedRequest | undefined {
 export function answerBody(apiKey: number, version: number, answer: Buffer): unknown {
   const response = apis.get(apiKey)?.response;
   if (response === undefined) return undefined;
+  // KIP-511: the refusal of a version has version 0.
+  const isRefusal =
+    response === ApiVersions.response && answer.length > 5 && answer.readInt16BE(4) === ErrorCode.UNSUPPORTED_VERSION;
+  const sent = isRefusal ? 0 : version;
   try {
-    return decodeMessage(response, version, answer, readResponseHeader(answer, response, version).bodyAt);
+    return decodeMessage(response, sent, answer, readResponseHeader(answer, response, sent).bodyAt);
   } catch (error) {
     if (error instanceof WireError) return undefined;
     throw error;

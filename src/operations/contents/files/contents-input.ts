@@ -132,6 +132,7 @@ async function contentsOf(
   document: ContentsDocument,
   variables: Variables,
 ): Promise<Contents> {
+  keepLongConfigs(document.value);
   check(anyObject, document.value, path);
   const given = document.value as Contents;
   const found = mistakesOf(given);
@@ -159,6 +160,15 @@ async function contentsOf(
     throw new Error(`${path}: ${(cause as Error).message}`, { cause });
   }
   return { ...contents, ...(users && { users }), ...(cluster && { cluster }) };
+}
+
+/** An integer above 2^53, such as Java's largest `long` for "no limit", is read as a bigint. A config takes it as text. */
+function keepLongConfigs(file: unknown): void {
+  const { cluster, topics, matrix } = isPlainObject(file) ? file : {};
+  const configs = [cluster, topics].flat().map((each: unknown) => (isPlainObject(each) ? each['config'] : undefined));
+  for (const values of [...configs, ...Object.values(matrix ?? {})] as unknown[])
+    for (const [name, value] of Object.entries(values ?? {}))
+      if (typeof value === 'bigint') Reflect.set(values as object, name, String(value));
 }
 
 /** A key, value or header without a schema is stored as text, and `1.10` is another text than `1.1`. */
