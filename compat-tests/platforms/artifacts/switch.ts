@@ -9,12 +9,13 @@ import type { Checks } from './packages.ts';
 const OFF = '-Dottla.switch=off';
 
 /** Runs the tests of a project under `ottla run`, and returns its findings. */
-async function findingsOf(folder: string, flags: readonly string[], variables = {}): Promise<string> {
+async function findingsOf(folder: string, flags: readonly string[]): Promise<string> {
   const { MAVEN_OPTS } = withoutNode();
   const maven = ['mvn', '-q', '-B', 'test', `-DargLine=${MAVEN_OPTS}`, ...installJars(), ...flags];
   const findings = join(folder, 'findings.xml');
   const words = [installed.executable, 'run', '--findings-junit', findings, '--', ...maven];
-  await run(words, folder, { MAVEN_OPTS, ...variables });
+  // No engine, also on a machine that has one.
+  await run(words, folder, { MAVEN_OPTS, DOCKER_HOST: `unix://${folder}/absent.sock` });
   return readFileSync(findings, 'utf8');
 }
 
@@ -36,13 +37,14 @@ const onTestcontainers =
   async (folder: string): Promise<void> => {
     copy('testcontainers', folder);
     const flags = [`-Dtestcontainers.version=${version}`, ...(version.startsWith('1.') ? ['-Dprefix='] : [])];
-    const withoutEngine = { TESTCONTAINERS_DOCKER_CLIENT_STRATEGY: 'NoEngine', DOCKER_HOST: undefined };
-    match(await findingsOf(folder, flags, withoutEngine), /Test: AnnotatedTest.writesWithUnsafeAcks/);
+    const findings = await findingsOf(folder, flags);
+    match(findings, /Test: AnnotatedTest.writesWithUnsafeAcks/);
+    // Testcontainers 1.18 has no hook for a new container.
+    if (!version.startsWith('1.18.')) match(findings, /Test: RegistryTest.kafkaAndItsRegistryShareANetwork/);
   };
 
 export const switchChecks: Checks = {
   'ottla-switch on Spring Boot 3.5': onBoot('3.5.16'),
-  'ottla-switch on Testcontainers 1.21': onTestcontainers('1.21.4'),
   'ottla-switch on Testcontainers 2': onTestcontainers('2.0.5'),
   'the jar has no classes of other projects, which could hide the versions of a project': async (folder) => {
     const names = (await run(['unzip', '-Z1', installed.jar], folder)).split('\n');
@@ -59,5 +61,6 @@ export const longSwitchChecks: Checks = {
   'ottla-switch on Spring Boot 4': onBoot('4.2.1'),
   'ottla-switch on Testcontainers 1.18': onTestcontainers('1.18.0'),
   'ottla-switch on Testcontainers 1.19': onTestcontainers('1.19.8'),
+  'ottla-switch on Testcontainers 1.21': onTestcontainers('1.21.4'),
   'ottla.switch=off runs Apache Kafka': onBoot('3.5.16', OFF, '-Dtest=WithContextTest'),
 };

@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -42,7 +41,6 @@ final class BrokerProcess {
 
     /** The folder of --secure; null without it. */
     private final Path keys;
-    private final Consumer<String> follower;
     private final Deque<String> lines = new ArrayDeque<>();
     private final CountDownLatch settled = new CountDownLatch(1);
     private volatile String controlUrl;
@@ -52,15 +50,14 @@ final class BrokerProcess {
     private volatile boolean isStopped;
     private volatile boolean isKilled;
 
-    private BrokerProcess(Channel channel, Path keys, Consumer<String> follower) {
-        this.follower = follower;
+    private BrokerProcess(Channel channel, Path keys) {
         this.keys = keys;
         this.channel = channel;
     }
 
     /** Stands for the process of a broker that is already running. Stopping it only ends the use of the broker. */
     static BrokerProcess attached(String url, Path keys) {
-        BrokerProcess process = new BrokerProcess(null, keys, line -> {});
+        BrokerProcess process = new BrokerProcess(null, keys);
         process.controlUrl = (url.contains("://") ? url : "http://" + url).replaceFirst("/$", "");
         return process;
     }
@@ -72,9 +69,7 @@ final class BrokerProcess {
         return variables;
     }
 
-    /** The follower gets each line of the output. */
-    static BrokerProcess start(
-            List<String> flags, boolean isSecure, Map<String, String> added, Consumer<String> follower) {
+    static BrokerProcess start(List<String> flags, boolean isSecure, Map<String, String> added) {
         Path keys = null;
         BrokerProcess process = null;
         try {
@@ -89,10 +84,10 @@ final class BrokerProcess {
             variables.putAll(added);
             boolean mayShare = flags.stream().noneMatch(flag -> flag.startsWith("--compose"));
             Channel shared = mayShare ? SharedProcess.request(command, words, variables) : null;
-            process = shared == null ? null : new BrokerProcess(shared, keys, follower);
+            process = shared == null ? null : new BrokerProcess(shared, keys);
             // A broker that ends before it is ready needs a process of its own, which also reports a failure.
             if (process == null || process.follow() && process.ready == null) {
-                process = new BrokerProcess(Channel.ofOwn(Channel.launch(command, words, variables)), keys, follower);
+                process = new BrokerProcess(Channel.ofOwn(Channel.launch(command, words, variables)), keys);
                 process.follow();
             }
             if (process.ready != null) {
@@ -123,10 +118,6 @@ final class BrokerProcess {
     /** Names the executable, or the address of a broker that another process has started. */
     String origin() {
         return executable == null ? controlUrl : executable;
-    }
-
-    JsonObject readyEvent() {
-        return ready;
     }
 
     String controlUrl() {
@@ -190,7 +181,7 @@ final class BrokerProcess {
     }
 
     /** The folder can be null, and has only files. */
-    static void delete(Path folder) {
+    private static void delete(Path folder) {
         File[] files = folder == null ? null : folder.toFile().listFiles();
         if (files != null) {
             Stream.concat(Stream.of(files), Stream.of(folder.toFile())).forEach(File::delete);
@@ -214,7 +205,6 @@ final class BrokerProcess {
                     settled.countDown();
                 } else {
                     keep(line);
-                    follower.accept(line);
                 }
             }
         } catch (IOException | JsonParserException error) {

@@ -151,7 +151,7 @@ public final class OttlaBuilder {
         }
         config.forEach((name, value) -> words.add("--config=" + name + "=" + value));
         words.addAll(flags);
-        BrokerProcess process = BrokerProcess.start(words, isSecure, variables, line -> {});
+        BrokerProcess process = BrokerProcess.start(words, isSecure, variables);
         try {
             Ottla ottla = new Ottla(process, new Control(process));
             ottla.logWarningsOfStart();

@@ -224,12 +224,6 @@ public final class OttlaExtension implements BeforeAllCallback, BeforeEachCallba
 
     @Override
     public Ottla resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        // EmbeddedKafkaCondition sets it. No failure, because a test can need two brokers.
-        if (context.getStore(ExtensionContext.Namespace.create(Ottla.class)).get("embedded") != null) {
-            System.getLogger("ottla").log(System.Logger.Level.WARNING, "OttlaExtension gives "
-                    + context.getDisplayName() + " a second broker; for that of @EmbeddedKafka, remove the extension"
-                    + " and use @Autowired");
-        }
         return broker();
     }
 }

@@ -1,18 +1,14 @@
 package ottla;
 
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Set;
-import java.util.WeakHashMap;
 
 /**
  * Finds tests that keep the state of one broker, clear it and run at the same time. Tests that never clear it expect
  * the records of others. They cannot take turns instead, because one can wait for another.
- * It is not for use in tests.
  */
-public final class Overlaps {
+final class Overlaps {
     private static final Set<String> CLEARING = Set.of("clear", "reset", "restore");
-    private static final Map<Ottla, Overlaps> WATCHED = new WeakHashMap<>();
 
     private final Set<String> running = new HashSet<>();
     /** The running tests that have run beside another one. */
@@ -20,21 +16,7 @@ public final class Overlaps {
     /** Whether the broker was cleared since the last moment without a test. */
     private boolean isCleared;
 
-    Overlaps() {}
-
-    /** For a broker that no {@link OttlaExtension} has started. */
-    public static synchronized Overlaps of(Ottla broker) {
-        return WATCHED.computeIfAbsent(broker, any -> {
-            Overlaps overlaps = new Overlaps();
-            broker.setGate((operation, call) -> {
-                overlaps.note(operation);
-                return call.get();
-            });
-            return overlaps;
-        });
-    }
-
-    public synchronized void begin(String test) {
+    synchronized void begin(String test) {
         running.add(test);
         if (running.size() == 1) {
             isCleared = false;
@@ -48,7 +30,7 @@ public final class Overlaps {
     }
 
     /** Returns whether the test has run beside another one, and the broker was cleared. */
-    public synchronized boolean end(String test) {
+    synchronized boolean end(String test) {
         running.remove(test);
         return overlapped.remove(test) && isCleared;
     }

@@ -2,6 +2,7 @@ package ottla;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /** Gives the name of the running test to the brokers, for the findings of {@code ottla run}. It needs no JUnit. */
 final class TestNames {
@@ -9,8 +10,18 @@ final class TestNames {
     private static final Set<Ottla> FOLLOWERS = ConcurrentHashMap.newKeySet();
 
     private static String current = UNKNOWN;
+    private static Consumer<String> listener = name -> {};
 
     private TestNames() {}
+
+    static synchronized String current() {
+        return current;
+    }
+
+    /** For the brokers of containers, which have no object in this JVM. */
+    static synchronized void listen(Consumer<String> ofContainers) {
+        listener = ofContainers;
+    }
 
     static synchronized void follow(Ottla broker) {
         FOLLOWERS.add(broker);
@@ -28,6 +39,7 @@ final class TestNames {
         if (!name.equals(current)) {
             current = name;
             FOLLOWERS.forEach(TestNames::tell);
+            listener.accept(name);
         }
     }
 

@@ -20,6 +20,14 @@ public final class UncheckedReads {
         KEPT.add(mistake);
     }
 
+    static void check(Ottla ottla) {
+        try {
+            ottla.checkAtEnd();
+        } catch (OttlaException error) {
+            keep(error);
+        }
+    }
+
     /** JUnit only logs the exceptions of its other listeners. */
     public static final class Listener implements LauncherSessionListener {
         /** Created by JUnit. */
@@ -27,13 +35,7 @@ public final class UncheckedReads {
 
         @Override
         public void launcherSessionClosed(LauncherSession session) {
-            for (Ottla ottla : OPEN) {
-                try {
-                    ottla.checkAtEnd();
-                } catch (OttlaException error) {
-                    keep(error);
-                }
-            }
+            OPEN.forEach(UncheckedReads::check);
             RuntimeException first = KEPT.peek();
             KEPT.clear();
             if (first != null) {

@@ -18,7 +18,7 @@ class AttachTest {
     void anAttachedTestNeedsTheTokenAndLeavesTheBrokerRunning() {
         List<String> flags = List.of(
                 "--memory", "--port=0", "--no-metrics", "--no-schema-registry", "--control-token=" + TOKEN);
-        BrokerProcess process = BrokerProcess.start(flags, false, Map.of(), line -> {});
+        BrokerProcess process = BrokerProcess.start(flags, false, Map.of());
         try (Ottla own = new Ottla(process, new Control(process, TOKEN))) {
             assertThrows(OttlaException.class, () -> Ottla.attach(process.controlUrl(), null));
             try (Ottla attached = Ottla.attach(process.controlUrl(), TOKEN)) {

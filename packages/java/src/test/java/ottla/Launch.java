@@ -10,8 +10,8 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /** The result of test classes that another test has run. Surefire itself skips static nested classes. */
-public record Launch(long passed, List<Throwable> failures) {
-    public static Launch of(Map<String, String> parameters, Class<?>... classes) {
+record Launch(long passed, List<Throwable> failures) {
+    static Launch of(Map<String, String> parameters, Class<?>... classes) {
         SummaryGeneratingListener listener = new SummaryGeneratingListener();
         LauncherFactory.create().execute(LauncherDiscoveryRequestBuilder.request()
                 .configurationParameters(parameters)

@@ -74,7 +74,7 @@ class SharedProcessTest {
     @Test
     void aStopThatTheProcessHasGivenUpFails() {
         BrokerProcess process =
-                BrokerProcess.start(List.of("--memory", "--port=0", "--no-metrics"), false, Map.of(), line -> {});
+                BrokerProcess.start(List.of("--memory", "--port=0", "--no-metrics"), false, Map.of());
         Ottla ottla = new Ottla(process, new Control(process));
         process.keep("ottla: the broker has not stopped in 20000 ms; its ports may still be open");
         assertTrue(assertThrows(OttlaException.class, ottla::close).getMessage().contains("ports may still be open"));
@@ -83,7 +83,7 @@ class SharedProcessTest {
     @Test
     void aClosedBrokerDoesNotControlTheNextOneOnItsPort() {
         BrokerProcess process =
-                BrokerProcess.start(List.of("--memory", "--port=0", "--no-metrics"), false, Map.of(), line -> {});
+                BrokerProcess.start(List.of("--memory", "--port=0", "--no-metrics"), false, Map.of());
         Ottla old = new Ottla(process, new Control(process));
         old.close();
         try (Ottla next = Ottla.builder().flags(process.controlUrl().replace("http://", "--control=")).start()) {

@@ -1,5 +1,6 @@
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.annotation.Configuration;
@@ -24,6 +25,14 @@ class ContainerTest {
 
     @Test
     void theBeanIsTheBrokerThatTheContextNames(@Autowired Ottla ottla) {
-        assertTrue(ottla.addresses().contains(KAFKA.getBootstrapServers()));
+        assertEquals(KAFKA.getBootstrapServers(), ottla.bootstrapServers());
+        ottla.produce("orders", "tea");
+        assertEquals(1, ottla.records("orders").size());
+    }
+
+    /** The end of the run must not miss this broker. */
+    @AfterAll
+    static void stop() {
+        KAFKA.stop();
     }
 }

@@ -81,9 +81,8 @@ class ClassesTest {
 
     @Test
     void aStartThatCannotBeHonouredNamesTheCause() {
-        assertStartFails(new KafkaContainer(CONFLUENT).withExternalZookeeper("zoo:2181"), "withExternalZookeeper");
         assertStartFails(new KafkaContainer(CONFLUENT).withEnv("KAFKA_NUM_PARTITIONS", "$many"), "$many");
-        assertStartFails(new GenericContainer<>(CONFLUENT), "use a KafkaContainer");
+        assertStartFails(new GenericContainer<>("postgres:18"), "postgres:18");
     }
 
     private static void assertStartFails(GenericContainer<?> container, String cause) {

@@ -2,30 +2,33 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.io.StringReader;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.testcontainers.containers.ContainerLaunchException;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.KafkaContainer;
-import org.testcontainers.containers.Network;
 import org.testcontainers.utility.DockerImageName;
+import org.testcontainers.utility.TestcontainersConfiguration;
 
-/** Programs without the JUnit Platform, like tests of JUnit 4, in which the classes are loaded before the switch. */
+/** Programs without the JUnit Platform, like tests of JUnit 4. */
 class OtherJvmTest {
     private static final DockerImageName IMAGE = DockerImageName.parse("confluentinc/cp-kafka:7.4.0");
-    /** Of the engine, of an image and of a network. */
+    /** Of the engine and of an image. */
     private static final String DESCRIPTION = """
             {"Id":"1","OSType":"linux","MemTotal":1,"Version":"29.0","Created":"2026-01-01T00:00:00Z"}""";
 
@@ -43,14 +46,11 @@ class OtherJvmTest {
 
     static class WithOthers {
         public static void main(String[] arguments) {
-            for (GenericContainer<?> container : List.of(new GenericContainer<>("postgres:18"),
-                    new KafkaContainer(IMAGE).withNetwork(Network.newNetwork()),
-                    new GenericContainer<>("apache/kafka:3.9.0"))) {
-                assertThrows(ContainerLaunchException.class, container::start);
+            assertThrows(ContainerLaunchException.class, new GenericContainer<>("postgres:18")::start);
+            try (KafkaContainer kafka = new KafkaContainer(IMAGE)) {
+                kafka.start();
             }
-            try (KafkaContainer alone = new KafkaContainer(IMAGE)) {
-                alone.start();
-            }
+            TestcontainersConfiguration.getInstance().updateUserConfig("pull.timeout", "60");
         }
     }
 
@@ -72,8 +72,6 @@ class OtherJvmTest {
 
     @Test
     void aKilledJvmLeavesNoBroker() throws Exception {
-        // Testcontainers 1.18 loads no service before it looks for an engine.
-        assumeTrue(getClass().getResource("/org/testcontainers/core/CreateContainerCmdModifier.class") != null);
         Process jvm = start(Waiting.class, Map.of());
         String port = jvm.inputReader().readLine();
         List<ProcessHandle> brokers = jvm.descendants().toList();
@@ -85,9 +83,10 @@ class OtherJvmTest {
         assertThrows(IOException.class, () -> new Socket("localhost", Integer.parseInt(port)).close());
     }
 
-    /** The engine is a mock that has each image, and refuses each container. */
-    @Test
-    void withAnEngineOnlyAKafkaForOtherContainersGetsTheImageWithItsRelease() throws Exception {
+    /** The engine is a mock that has each image, and refuses each container. DOCKER_HOST names a missing one. */
+    @ParameterizedTest
+    @ValueSource(strings = {"tc.host", "docker.host"})
+    void theEngineOfTheUsersFileGetsOnlyOtherContainersAndStaysInTheFile(String property) throws Exception {
         List<String> created = new CopyOnWriteArrayList<>();
         HttpServer engine = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         engine.createContext("/", exchange -> {
@@ -100,17 +99,25 @@ class OtherJvmTest {
             exchange.close();
         });
         engine.start();
-        try {
-            String host = "tcp://127.0.0.1:" + engine.getAddress().getPort();
-            Process jvm = start(WithOthers.class, Map.of("DOCKER_HOST", host, "TESTCONTAINERS_RYUK_DISABLED", "true"));
+        Map<String, String> settings = Map.of(
+                property, "tcp://127.0.0.1:" + engine.getAddress().getPort(),
+                "docker.client.strategy", "org.testcontainers.dockerclient.UnixSocketClientProviderStrategy");
+        Properties user = new Properties();
+        user.putAll(settings);
+        Path file = home.resolve(".testcontainers.properties");
+        try (var text = Files.newBufferedWriter(file)) {
+            user.store(text, null);
+            String variable = property.equals("tc.host") ? System.getenv("DOCKER_HOST") : "";
+            Process jvm = start(WithOthers.class, Map.of("DOCKER_HOST", variable, "TESTCONTAINERS_RYUK_DISABLED", "true"));
             assertEquals(0, jvm.waitFor(), this::errors);
         } finally {
             engine.stop(0);
         }
-        assertEquals(List.of("mirror.example/postgres:18", "ottla:8.0.0", "ottla:8.0.0"),
+        assertEquals(List.of("mirror.example/postgres:18"),
                 created.stream().map(each -> each.replaceAll(".*\"Image\":\"([^\"]+).*", "$1")).toList());
-        assertFalse(created.get(0).contains("OTTLA"));
-        assertTrue(created.get(1).contains("OTTLA_AS=3.4"), created.get(1));
-        assertTrue(created.get(2).contains("OTTLA_AS=3.9"), created.get(2));
+        Properties written = new Properties();
+        written.load(new StringReader(Files.readString(file)));
+        user.put("pull.timeout", "60");
+        assertEquals(user, written);
     }
 }

@@ -24,7 +24,7 @@ import ottla.OttlaException;
 import ottla.Topic;
 import ottla.UncheckedReads;
 
-/** Ottla with the settings of Spring's broker. It is behind both annotations, the global brokers and the switch. */
+/** Ottla with the settings of Spring's broker. */
 final class EmbeddedBroker {
     private static final String JAAS_FILE = "java.security.auth.login.config";
 
@@ -34,6 +34,7 @@ final class EmbeddedBroker {
     private final int partitions;
     private final Duration adminTimeout;
     private final OttlaBuilder options = Ottla.builder();
+    /** The ports that were asked for, as opposed to free ones. */
     private final Set<Integer> fixedPorts;
     private Ottla ottla;
 
@@ -54,11 +55,6 @@ final class EmbeddedBroker {
         fixedPorts = isOneByOne
                 ? IntStream.of(ports).filter(port -> port != 0).boxed().collect(Collectors.toSet())
                 : BrokerConfigs.fixedPorts(configs, first, count);
-    }
-
-    /** The ports that were asked for, as opposed to free ones. */
-    Set<Integer> fixedPorts() {
-        return fixedPorts;
     }
 
     /** Spring's broker in KRaft mode ignores fixed ports, so the cached contexts of a suite can name the same ones. */
@@ -83,7 +79,7 @@ final class EmbeddedBroker {
         }
     }
 
-    void start(Collection<String> topics, boolean hasSchemaRegistry) {
+    void start(Collection<String> topics) {
         // As Spring's broker has them, where Ottla has other defaults.
         Map.of("num.partitions", partitions, "group.initial.rebalance.delay.ms", 0, "default.replication.factor", 1,
                         "min.insync.replicas", 1, "offsets.topic.replication.factor", count)
@@ -100,10 +96,9 @@ final class EmbeddedBroker {
             String file = System.getProperty(JAAS_FILE).replaceFirst("^=", "");
             options.jaasFile(file.startsWith("file:/") ? Path.of(URI.create(file.replace(" ", "%20"))) : Path.of(file));
         }
-        ottla = (hasSchemaRegistry ? options.schemaRegistry() : options).start();
+        ottla = options.start();
         try {
-            // The control API is faster than a new admin client.
-            throwFirst(create(newTopics(topics), count == 1 && configs.get("default.replication.factor").equals("1")));
+            create(topics);
         } catch (RuntimeException error) {
             stop();
             throw error;
@@ -124,56 +119,27 @@ final class EmbeddedBroker {
         }
     }
 
-    List<NewTopic> newTopics(Collection<String> names) {
-        return names.stream().distinct().map(name -> new NewTopic(name, partitions, (short) count)).toList();
-    }
-
-    /** Returns the failure of each topic, or null for it. */
-    Map<String, Exception> create(List<NewTopic> added, boolean isWithoutClient) {
-        Map<String, Exception> failures = new HashMap<>();
-        if (added.isEmpty() || isWithoutClient || BrokerConfigs.isSecure(configs)) {
-            added.forEach(topic -> failures.put(topic.name(), createWithoutClient(topic)));
-            return failures;
+    private void create(Collection<String> topics) {
+        String replicas = configs.get("default.replication.factor");
+        boolean hasReplicas = replicas.equals(String.valueOf(count));
+        // The control API is faster than a new admin client and needs no credentials, but it cannot choose replicas.
+        if (topics.isEmpty() || count == 1 && hasReplicas || BrokerConfigs.isSecure(configs)) {
+            for (String name : topics) {
+                if (!hasReplicas) {
+                    Warnings.warn("with TLS or SASL, " + name + " gets default.replication.factor=" + replicas);
+                }
+                ottla.createTopics(Topic.named(name).partitions(partitions));
+            }
+            return;
         }
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", ottla.bootstrapServers()))) {
-            CreateTopicsOptions limit = new CreateTopicsOptions().timeoutMs((int) adminTimeout.toMillis());
-            for (var result : admin.createTopics(added, limit).values().entrySet()) {
-                try {
-                    result.getValue().get();
-                    failures.put(result.getKey(), null);
-                } catch (ExecutionException error) {
-                    failures.put(result.getKey(), error);
-                }
-            }
+            List<NewTopic> added = topics.stream().map(name -> new NewTopic(name, partitions, (short) count)).toList();
+            admin.createTopics(added, new CreateTopicsOptions().timeoutMs((int) adminTimeout.toMillis())).all().get();
+        } catch (ExecutionException error) {
+            throw new KafkaException(error);
         } catch (InterruptedException interruption) {
             Thread.currentThread().interrupt();
             throw new KafkaException(interruption);
-        }
-        return failures;
-    }
-
-    /** The control API needs no credentials, but it cannot choose replicas. Returns the failure, or null. */
-    private Exception createWithoutClient(NewTopic added) {
-        var assignments = added.replicasAssignments();
-        String replicas = configs.get("default.replication.factor");
-        if (assignments != null || added.replicationFactor() > 0 && !replicas.equals("" + added.replicationFactor())) {
-            Warnings.warn("with TLS or SASL, " + added.name() + " gets default.replication.factor=" + replicas);
-        }
-        int size = assignments == null ? added.numPartitions() : assignments.size();
-        Topic topic = Topic.named(added.name()).config(added.configs() == null ? Map.of() : added.configs());
-        try {
-            ottla.createTopics(size == -1 ? topic : topic.partitions(size));
-            return null;
-        } catch (OttlaException error) {
-            return error;
-        }
-    }
-
-    static void throwFirst(Map<String, Exception> failures) {
-        for (Exception failure : failures.values()) {
-            if (failure != null) {
-                throw new KafkaException(failure);
-            }
         }
     }
 }

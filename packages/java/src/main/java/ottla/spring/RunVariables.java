@@ -34,8 +34,6 @@ final class RunVariables implements ContextCustomizerFactory {
         boolean hasSprings = annotations.isPresent(SPRINGS_ANNOTATION)
                 || System.getProperty("spring.embedded.kafka.brokers") != null;
         return (isSwitched && hasSprings)
-                || annotations.isPresent("ottla.spring.EmbeddedKafka")
-                || GlobalState.running != null
                 || (test.getEnclosingClass() != null && hasBroker(test.getEnclosingClass()));
     }
 

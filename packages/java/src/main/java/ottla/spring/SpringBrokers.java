@@ -25,7 +25,16 @@ public final class SpringBrokers {
     private static final String GLOBAL_LISTENER = ".GlobalEmbeddedKafkaTestExecutionListener";
     private static final Map<Object, EmbeddedBroker> RUNNING = Collections.synchronizedMap(new IdentityHashMap<>());
 
+    /** Null unless Spring's global broker has failed to start. */
+    private static volatile IllegalStateException globalFailure;
+
     private SpringBrokers() {}
+
+    public static void checkGlobalBroker() {
+        if (globalFailure != null) {
+            throw globalFailure;
+        }
+    }
 
     public static Ottla start(Object broker) {
         try {
@@ -38,8 +47,8 @@ public final class SpringBrokers {
         } catch (RuntimeException error) {
             // JUnit only logs it, and the application would use the address in its own properties.
             if (Stream.of(error.getStackTrace()).anyMatch(call -> call.getClassName().endsWith(GLOBAL_LISTENER))) {
-                GlobalState.failure = error;
-                UncheckedReads.keep(GlobalState.notStarted());
+                globalFailure = new IllegalStateException("the global broker has not started: " + error, error);
+                UncheckedReads.keep(globalFailure);
             }
             throw error;
         }
@@ -89,7 +98,7 @@ public final class SpringBrokers {
         EmbeddedBroker asked = new EmbeddedBroker(
                 configs, ports, (int) field(broker, "partitionsPerTopic"), (Duration) field(broker, "adminTimeout"));
         EmbeddedBroker embedded = hasZooKeeper ? asked : asked.withUsablePorts();
-        embedded.start(List.of(((Set<?>) field(broker, "topics")).toArray(new String[0])), false);
+        embedded.start(List.of(((Set<?>) field(broker, "topics")).toArray(new String[0])));
         System.getLogger("ottla").log(System.Logger.Level.INFO, "the embedded broker is Ottla, by ottla-switch");
         RUNNING.put(broker, embedded);
         if (hasZooKeeper) {

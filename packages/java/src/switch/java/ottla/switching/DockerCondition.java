@@ -14,15 +14,17 @@ import org.objectweb.asm.Type;
 import org.testcontainers.lifecycle.Startable;
 
 /**
- * Keeps {@code disabledWithoutDocker} from skipping a class whose only containers are Kafka. They can be in fields,
- * methods or imported configurations, so this reads the class and the classes of the project that it names. It is not
- * for use in tests.
+ * Testcontainers always finds Ottla's server, so this skips a class with {@code disabledWithoutDocker} if it has other
+ * containers than Kafka and there is no engine. They can be in fields, methods or imported configurations, so this
+ * reads the class and the classes of the project that it names. It is not for use in tests.
  */
 public final class DockerCondition {
     /** The tags of entries in the constant pool of a class file. */
     private static final int TEXT = 1;
     private static final int METHOD = 10;
     private static final Pattern CLASS_NAME = Pattern.compile("(?:^|L)([\\w/$]+)(?:;|$)");
+    private static final String KAFKA_CLASSES =
+            "org\\.testcontainers\\.((containers\\.|kafka\\.(Confluent)?)Kafka|redpanda\\.Redpanda)Container";
     private static final ThreadLocal<Class<?>> EVALUATED = new ThreadLocal<>();
     private static final ClassValue<Boolean> HAS_ONLY_KAFKA = new ClassValue<>() {
         @Override
@@ -48,7 +50,9 @@ public final class DockerCondition {
             EVALUATED.set(((ExtensionContext) arguments[0]).getRequiredTestClass());
             return Switch.PROCEED;
         }
-        return Switch.isOn() && HAS_ONLY_KAFKA.get(EVALUATED.get()) ? Boolean.TRUE : Switch.PROCEED;
+        boolean lacksEngine =
+                Switch.isOn() && !HAS_ONLY_KAFKA.get(EVALUATED.get()) && !OttlaStrategy.server().hasEngine();
+        return lacksEngine ? Boolean.FALSE : Switch.PROCEED;
     }
 
     private void read(String name, boolean isAlsoInJar) {
@@ -77,13 +81,14 @@ public final class DockerCondition {
                 }
             }
         } catch (IOException | ClassNotFoundException | LinkageError | IllegalArgumentException unknown) {
-            // Testcontainers decides as before.
+            // The class may have any container.
             needsDocker = true;
         }
     }
 
     private void noteCreated(Class<?> type) {
-        hasKafka |= Containers.isKafkaClass(type);
-        needsDocker |= Startable.class.isAssignableFrom(type) && !Containers.isKafkaClass(type);
+        boolean isKafka = Members.hierarchy(type).anyMatch(each -> each.getName().matches(KAFKA_CLASSES));
+        hasKafka |= isKafka;
+        needsDocker |= Startable.class.isAssignableFrom(type) && !isKafka;
     }
 }

@@ -12,13 +12,14 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
+import org.testcontainers.DockerClientFactory;
 import org.testcontainers.core.CreateContainerCmdModifier;
-import org.testcontainers.dockerclient.DockerClientProviderStrategy;
-import org.testcontainers.dockerclient.TransportConfig;
+import ottla.ContainerBrokers;
+import ottla.spring.SpringBrokers;
 
 /**
- * The classes that the jar ottla-switch names as services. They work in their constructors, because those run before
- * the test classes are examined, and their exceptions end the run.
+ * The classes that the jar ottla-switch names as services. They apply the switch in their constructors, because those
+ * run before the test classes are examined, and their exceptions end the run.
  */
 public final class Hooks {
     private Hooks() {}
@@ -45,42 +46,24 @@ public final class Hooks {
 
         @Override
         public ContextCustomizer createContextCustomizer(Class<?> test, List<ContextConfigurationAttributes> all) {
+            SpringBrokers.checkGlobalBroker();
             return Switch.isOn() ? new OttlaBean() : null;
         }
     }
 
-    /** For a container in JUnit 4, in TestNG or in a class loader of Quarkus, from Testcontainers 1.19 on. */
+    /** Sees each container before it is created, from Testcontainers 1.19 on. */
     public static final class OfContainer implements CreateContainerCmdModifier {
-        public OfContainer() {
-            Switch.apply();
-        }
+        public OfContainer() {}
 
         @Override
         public CreateContainerCmd modify(CreateContainerCmd command) {
+            if (Switch.isOn()) {
+                if (!DockerClientFactory.instance().isUsing(OttlaStrategy.class)) {
+                    throw Switch.refusal(command.getImage() + ", because Testcontainers has chosen another engine");
+                }
+                ContainerBrokers.labelWithTest(command);
+            }
             return command;
-        }
-    }
-
-    /** For such a container of Testcontainers 1.18. It finds no engine. */
-    @SuppressWarnings("deprecation")
-    public static final class OfEngineSearch extends DockerClientProviderStrategy {
-        public OfEngineSearch() {
-            Switch.apply();
-        }
-
-        @Override
-        protected boolean isApplicable() {
-            return false;
-        }
-
-        @Override
-        public String getDescription() {
-            return "ottla-switch";
-        }
-
-        @Override
-        public TransportConfig getTransportConfig() {
-            throw new UnsupportedOperationException();
         }
     }
 

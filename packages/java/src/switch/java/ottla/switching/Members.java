@@ -13,12 +13,6 @@ import java.util.stream.Stream;
 final class Members {
     private Members() {}
 
-    /** Null also if this release has no such field. */
-    static Object optional(Object target, String name) throws IllegalAccessException {
-        Optional<Field> field = field(target, name);
-        return field.isPresent() ? field.get().get(target) : null;
-    }
-
     @SuppressWarnings("unchecked")
     static <T> T get(Object target, String name) throws IllegalAccessException {
         return (T) field(target, name).orElseThrow(() -> missing(name)).get(target);
@@ -55,6 +49,6 @@ final class Members {
     }
 
     private static RuntimeException missing(String name) {
-        return Switch.refusal("this release of Testcontainers, which has no " + name);
+        return Switch.refusal("this release of Spring or Testcontainers, which has no " + name);
     }
 }

@@ -1,12 +1,13 @@
 package ottla.switching;
 
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.MergedContextConfiguration;
-import ottla.ComposeService;
+import ottla.ContainerBrokers;
 import ottla.Ottla;
 import ottla.spring.SpringBrokers;
 
@@ -41,17 +42,26 @@ record OttlaBean() implements ContextCustomizer {
         if (context.containsBean(EMBEDDED)) {
             return SpringBrokers.of(context.getBean(EMBEDDED));
         }
-        List<Ottla> all = Stream.concat(ComposeService.running().stream(), SpringBrokers.running().stream()).toList();
+        List<Candidate> all = new ArrayList<>();
+        SpringBrokers.running().forEach(broker -> all.add(new Candidate(List.of(port(broker)), () -> broker)));
+        if (Switch.hasClass("org/testcontainers/DockerClientFactory")) {
+            ContainerBrokers.ports()
+                    .forEach((url, ports) -> all.add(new Candidate(ports, () -> ContainerBrokers.attach(url))));
+        }
         String named = SpringBrokers.addressesOf(context) + ",";
-        List<Ottla> own = all.stream().filter(each -> named.contains(":" + port(each) + ",")).toList();
+        List<Candidate> own = all.stream()
+                .filter(each -> each.ports().stream().anyMatch(port -> named.contains(":" + port + ",")))
+                .toList();
         if ((own.isEmpty() ? all : own).size() != 1) {
             throw new IllegalStateException("ottla-switch runs " + all.size() + " brokers on the host, and the bean"
                     + " Ottla needs one: name it in spring.kafka.bootstrap-servers, or with @ServiceConnection");
         }
-        return (own.isEmpty() ? all : own).get(0);
+        return (own.isEmpty() ? all : own).get(0).broker().get();
     }
 
-    private static String port(Ottla broker) {
-        return broker.addresses().get(0).replaceAll(".*:", "");
+    private record Candidate(List<Integer> ports, Supplier<Ottla> broker) {}
+
+    private static int port(Ottla broker) {
+        return Integer.parseInt(broker.addresses().get(0).replaceAll(".*:", ""));
     }
 }

@@ -17,9 +17,9 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 
 /**
- * Neither Spring nor Testcontainers has a hook for another broker, so chosen methods of their classes get a first step:
- * they call {@code intercept(this, name, arguments)} of a hook class, and return its result unless that is {@link
- * Switch#PROCEED}. This needs no order of jars.
+ * Spring has no hook for another broker, and Testcontainers none for its conditions. So chosen methods get a first
+ * step: they call {@code intercept(this, name, arguments)} of a hook class, and return its result unless that is
+ * {@link Switch#PROCEED}. This needs no order of jars.
  *
  * @param methods a pattern for their names. They take objects and ints, and return an object, a boolean or nothing
  */

@@ -1,15 +1,12 @@
 package ottla.switching;
 
-import java.lang.System.Logger.Level;
-
-/** Puts Ottla in the place of Spring's embedded broker and of Testcontainers' Kafka. */
+/** Puts Ottla in the place of Spring's embedded broker. For Testcontainers, {@link OttlaStrategy} does that. */
 final class Switch {
     static final String WAY_BACK = "-Dottla.switch=off runs the tests on Apache Kafka";
     /** The result of a hook that lets the original method run. It is compared by identity. */
     static final String PROCEED = "ottla-switch: proceed";
     private static final String PROPERTY = "ottla.switch";
     private static final String SPRING = "org/springframework/kafka/test/EmbeddedKafka";
-    private static final String CONTAINERS = "org/testcontainers/containers/";
     private static final String JUPITER = "org/testcontainers/junit/jupiter/";
 
     private static volatile boolean hasBegun;
@@ -36,7 +33,7 @@ final class Switch {
             hasBegun = true;
             try {
                 patchSpring();
-                patchTestcontainers();
+                patchDockerConditions();
             } catch (RuntimeException error) {
                 failure = error;
             }
@@ -57,11 +54,7 @@ final class Switch {
         }
     }
 
-    private static void patchTestcontainers() {
-        // A class comes after its interfaces, because its definition loads them.
-        for (String name : new String[] {"ContainerState", "Container", "GenericContainer"}) {
-            patchIfPresent(new Patches("Containers", Containers.METHODS), CONTAINERS + name, CONTAINERS + "BindMode");
-        }
+    private static void patchDockerConditions() {
         Patches conditions = new Patches("DockerCondition", "evaluateExecutionCondition|isDockerAvailable");
         patchIfPresent(conditions, JUPITER + "TestcontainersExtension", JUPITER + "Container");
         patchIfPresent(conditions, JUPITER + "EnabledIfDockerAvailableCondition", JUPITER + "Container");
@@ -79,9 +72,5 @@ final class Switch {
 
     static RuntimeException refusal(String what) {
         return new UnsupportedOperationException("ottla-switch cannot honour " + what + "; " + WAY_BACK);
-    }
-
-    static void log(Level level, String text) {
-        System.getLogger("ottla").log(level, text);
     }
 }
