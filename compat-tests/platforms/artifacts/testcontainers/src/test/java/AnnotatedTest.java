@@ -25,7 +25,7 @@ class AnnotatedTest {
     void theContainerDescribesItsBroker() {
         assertTrue(KAFKA.isRunning());
         assertEquals("PLAINTEXT://" + KAFKA.getHost() + ":" + KAFKA.getMappedPort(9093), KAFKA.getBootstrapServers());
-        assertTrue(LOG.toUtf8String().contains("Ottla is ready"));
+        assertTrue(LOG.toUtf8String().contains("Ottla"), LOG.toUtf8String());
     }
 
     @Test

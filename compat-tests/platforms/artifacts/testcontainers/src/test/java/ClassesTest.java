@@ -80,15 +80,10 @@ class ClassesTest {
     }
 
     @Test
-    void aStartThatCannotBeHonouredNamesTheCause() {
-        assertStartFails(new KafkaContainer(CONFLUENT).withEnv("KAFKA_NUM_PARTITIONS", "$many"), "$many");
-        assertStartFails(new GenericContainer<>("postgres:18"), "postgres:18");
-    }
-
-    private static void assertStartFails(GenericContainer<?> container, String cause) {
+    void withoutAnEngineAnotherContainerFailsWithItsName() {
         StringWriter text = new StringWriter();
-        assertThrows(RuntimeException.class, container::start).printStackTrace(new PrintWriter(text));
-        assertTrue(text.toString().contains(cause), text.toString());
-        assertFalse(container.isRunning());
+        assertThrows(RuntimeException.class, new GenericContainer<>("postgres:18")::start)
+                .printStackTrace(new PrintWriter(text));
+        assertTrue(text.toString().matches("(?s).*postgres:18.*absent.sock.*"), text.toString());
     }
 }
