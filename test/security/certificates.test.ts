@@ -1,12 +1,12 @@
 /** Trust stores, PEM as people save it, and the certificates of outgoing connections. */
-import { generateKeyPairSync } from 'node:crypto';
+import { generateKeyPairSync, sign } from 'node:crypto';
 import { once } from 'node:events';
 import { connect as connectPlain, type AddressInfo } from 'node:net';
 import { Duplex } from 'node:stream';
 import { connect as connectTls, createServer, type TLSSocket } from 'node:tls';
 import { describe, expect, test } from '@jest/globals';
-import { AsnConvert } from '@peculiar/asn1-schema';
-import { Certificate, SubjectPublicKeyInfo } from '@peculiar/asn1-x509';
+import { AsnConvert, OctetString } from '@peculiar/asn1-schema';
+import { Certificate, ExtendedKeyUsage, Extension, id_ce_extKeyUsage, id_kp_serverAuth, SubjectPublicKeyInfo } from '@peculiar/asn1-x509';
 import { issueCertificate, type Identity } from '../../src/security/authentication/certificates/index.ts';
 import {
   readClientTls,
@@ -100,6 +100,25 @@ describe('a trust store with one certificate that is no authority', () => {
   test('still refuses a client without a certificate', async () => {
     expect(await connects({ ...trusting(carol), 'ssl.client.auth': 'required' }, {})).toBe(false);
   });
+});
+
+/** The certificate with serverAuth as its only extended key usage, signed by `root`. */
+function onlyForServers(identity: Identity): Identity {
+  const certificate = AsnConvert.parse(readPemCertificates(identity.certificatePem)[0] as Buffer, Certificate);
+  const { extensions = [] } = certificate.tbsCertificate;
+  const extnValue = new OctetString(AsnConvert.serialize(new ExtendedKeyUsage([id_kp_serverAuth])));
+  const others = extensions.filter(({ extnID }) => extnID !== id_ce_extKeyUsage);
+  extensions.splice(0, Infinity, ...others, new Extension({ extnID: id_ce_extKeyUsage, extnValue }));
+  const signature = sign('sha256', Buffer.from(AsnConvert.serialize(certificate.tbsCertificate)), root.key);
+  certificate.signatureValue = new Uint8Array(signature).buffer;
+  return { ...identity, certificatePem: toPem('CERTIFICATE', Buffer.from(AsnConvert.serialize(certificate))) };
+}
+
+test("as in Java, the extended key usage of a client's certificate counts, and that of a trusted authority does not", async () => {
+  const listener = { ...trusting(onlyForServers(root)), 'ssl.client.auth': 'required' };
+  expect(await connects(listener, keysOf(carol))).toBe(true);
+  expect(await connects(listener, keysOf(onlyForServers(carol)))).toBe(false);
+  expect(await connects(listener, keysOf(issue('mallory', issue('root'))))).toBe(false);
 });
 
 test.each(['TLSv1.2', 'TLSv1.3'] as const)(

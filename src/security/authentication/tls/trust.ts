@@ -8,6 +8,7 @@ const USAGE = { server: '1.3.6.1.5.5.7.3.1', client: '1.3.6.1.5.5.7.3.2', any: '
 
 /**
  * OpenSSL's trust settings after a certificate (X509_CERT_AUX), which end a chain at an authority that is not self-signed.
+ * They also replace its extended key usages, which Java does not check in an anchor.
  * In DER: a sequence that contains the sequence of the usages for servers and clients.
  */
 const ANCHOR = Buffer.from('3016301406082b0601050507030106082b06010505070302', 'hex');
@@ -37,7 +38,7 @@ export class TrustAnchors {
     this.#all = all;
     this.#overlooked = all.filter((each) => hasNamesake(each) || !hasIssuer(each));
     this.pem = all.map((each) =>
-      each.ca && !isSignedBy(each, each)
+      each.ca && (each.keyUsage !== undefined || !isSignedBy(each, each))
         ? toPem('TRUSTED CERTIFICATE', Buffer.concat([each.raw, ANCHOR]))
         : toPem('CERTIFICATE', each.raw),
     );
