@@ -6,7 +6,14 @@ import { Duplex } from 'node:stream';
 import { connect as connectTls, createServer, type TLSSocket } from 'node:tls';
 import { describe, expect, test } from '@jest/globals';
 import { AsnConvert, OctetString } from '@peculiar/asn1-schema';
-import { Certificate, ExtendedKeyUsage, Extension, id_ce_extKeyUsage, id_kp_serverAuth, SubjectPublicKeyInfo } from '@peculiar/asn1-x509';
+import {
+  Certificate,
+  ExtendedKeyUsage,
+  Extension,
+  id_ce_extKeyUsage,
+  id_kp_serverAuth,
+  SubjectPublicKeyInfo,
+} from '@peculiar/asn1-x509';
 import { issueCertificate, type Identity } from '../../src/security/authentication/certificates/index.ts';
 import {
   readClientTls,
