@@ -88,6 +88,14 @@ export const olderDifferences: readonly OlderDifference[] = [
     'POLICY_VIOLATION',
   ),
   row(
+    '3.9',
+    /^InitProducerId v\d+ during an open transaction/,
+    /transactionStartTimeMs$/,
+    'DescribeTransactions: the start time after a new producer has aborted a transaction',
+    'that of the aborted transaction',
+    '-1',
+  ),
+  row(
     BOTH,
     /^(OffsetDelete|ListGroups)/,
     ANY,
