@@ -98,12 +98,12 @@ async function huntIn(session: Session): Promise<Hunted> {
 }
 
 /** Returns the lines with the command that repeats them. If the file cannot be written, they also have its content. */
-function saveFaults({ save, commandLine }: HuntOptions, faults: readonly Fault[]): string[] {
+function saveFaults({ save, commandLine }: HuntOptions, faults: readonly Fault[], alwaysFail = false): string[] {
   const json = `[\n${rulesOf(faults).join(',\n')}\n]\n`;
   const command = `  ${commandLine(save)}`;
   try {
     writeReport(save, json);
-    return [`The faults are saved in ${save}. To repeat them, also as a regression test:`, command];
+    return [`The faults are saved in ${save}. To repeat them${alwaysFail ? ', also as a regression test' : ''}:`, command];
   } catch (error) {
     const lines = json.trimEnd().split('\n');
     return [
@@ -131,5 +131,6 @@ async function replay(search: Session, baseline: Baseline, first: Verdict): Prom
     return verdict.run.ending === 'out of time' ? undefined : verdict;
   };
   const shrunk = await shrink(first, { run, hasTimeFor });
-  return [...describeReplays(shrunk, first.run.faults.length), ...saveFaults(options, shrunk.faults)];
+  const alwaysFail = shrunk.runs > 0 && shrunk.failures === shrunk.runs;
+  return [...describeReplays(shrunk, first.run.faults.length), ...saveFaults(options, shrunk.faults, alwaysFail)];
 }

@@ -88,7 +88,7 @@ export const REQUEST_FAULT: FaultKind<Kill | RequestFault> = {
     {
       id: 'slow-coordinator',
       name: 'a slow group coordinator',
-      needs: 'a consumer that commits outside transactions before its work has ended',
+      needs: 'a consumer without transactions that commits while input still arrives',
       place: [6, 0],
       plan: rejoinWithSlowCoordinator,
     },

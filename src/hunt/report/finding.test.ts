@@ -134,7 +134,7 @@ test('the timeline has each fault and each line of the log from the delivery on,
     '2.40 s  instance 1 prints: retrying',
     '2.40 s  instance 1 prints:   at relay',
     '3.00 s  instance 1 gets offset 2 of orders-0',
-    '3.00 s  not shown: the requests from here on',
+    '3.00 s  not shown: later deliveries, commits and requests',
     `5.00 s  FAULT: at "FLUSH", ${BREAK}`,
     '6.00 s  instance 1 prints: done',
   ]);

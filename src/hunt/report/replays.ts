@@ -24,6 +24,6 @@ export function describeReplays({ faults, isSmallest, runs, failures, uncompared
     runs === 0
       ? 'No time was left to replay them.'
       : `With them, ${failures} of ${counted(runs, 'replay')} failed${others}.`,
-    ...(runs > 0 && failures === 0 ? ['So a pass with these faults does not show that the problem is fixed.'] : []),
+    ...(runs > 0 && failures < runs ? ['So a pass with these faults does not show that the problem is fixed.'] : []),
   ];
 }

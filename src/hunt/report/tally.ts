@@ -66,7 +66,7 @@ export class Tally {
       ...[...(this.#unused ?? [])].map(({ rule }) => `This rule has changed no request: ${JSON.stringify(rule)}`),
     ];
     if (duplicates > 0)
-      lines.push(`The runs had ${counted(duplicates, 'duplicate')}; --fail-on-duplicates explains one.`);
+      lines.push(`The runs had ${counted(duplicates, 'duplicate')}; --fail-on-duplicates reports the first.`);
     if (this.compared === 0) return inconclusive('No run with a fault was compared.', ...lines);
     const sent = baseline.second.input.reduce((sum, [, records]) => sum + records.length, 0);
     const subjects = [...comparedOf(baseline), ...(options.words.length > 0 ? ['the exit code of the command'] : [])];

@@ -221,7 +221,7 @@ export function timelineOf(subject: Subject, run: Run, baseline: Baseline): stri
     ...processEvents(run).filter(isShown),
     ...run.history.events,
     ...(run.ending === 'stuck' ? repeatedRequests(run) : []),
-    ...[{ atMs: requestsToMs, text: 'not shown: the requests from here on' }].filter(isShown),
+    ...[{ atMs: requestsToMs, text: 'not shown: later deliveries, commits and requests' }].filter(isShown),
   ];
   return [
     `Timeline${earlier > 0 ? `, without ${counted(earlier, 'earlier fault')}` : ''}:`,

@@ -50,7 +50,12 @@ export function consumptionIn(run: Run, { second }: Baseline): Pick<History, 'de
     arrivedMs <= endMsOf(run) &&
     (clientIds.size === 0 || clientIds.has(stableName(client.id)) || !known.has(stableName(client.id)));
   const { deliveries, commits, jumps } = run.history;
-  return { deliveries: deliveries.filter(counts), commits: commits.filter(counts), jumps: jumps.filter(counts) };
+  // The broker can answer the waiting Fetch of an instance that has just ended.
+  const hasReader = ({ request, atMs }: FetchedRange): boolean => {
+    const lives = instancesOf(request, run).map((number) => run.instances[number - 1]?.endMs ?? Infinity);
+    return lives.length === 0 || lives.some((endMs) => atMs <= endMs);
+  };
+  return { deliveries: deliveries.filter(counts).filter(hasReader), commits: commits.filter(counts), jumps: jumps.filter(counts) };
 }
 
 export function tracesOf(inputs: readonly StoredRecord[], run: Run, baseline: Baseline): Trace[] {
