@@ -31,7 +31,7 @@ public record ContainerServer(URI dockerHost, boolean hasEngine, Process process
                 return start(engine);
             }
             if (System.getProperty(IMAGE) != null) {
-                log(Level.WARNING, IMAGE + " has no effect, because `ottla run --containers` starts the containers");
+                log(Level.WARNING, IMAGE + " has no effect under `ottla run --containers`: use its --kafka-image");
             }
             return running;
         } catch (IOException | JsonParserException error) {
