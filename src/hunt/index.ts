@@ -103,7 +103,10 @@ function saveFaults({ save, commandLine }: HuntOptions, faults: readonly Fault[]
   const command = `  ${commandLine(save)}`;
   try {
     writeReport(save, json);
-    return [`The faults are saved in ${save}. To repeat them${alwaysFail ? ', also as a regression test' : ''}:`, command];
+    return [
+      `The faults are saved in ${save}. To repeat them${alwaysFail ? ', also as a regression test' : ''}:`,
+      command,
+    ];
   } catch (error) {
     const lines = json.trimEnd().split('\n');
     return [

@@ -358,7 +358,10 @@ const REPLAYS: readonly Sentence[] = [
   [String.raw`With them, (\d+) of (\d+) replays? failed(?:, and \d+ could not be compared)?\.`, checkReplays],
   [String.raw`No time was left to replay them\.|Fewer may be enough; a longer --time would tell\.`],
   [String.raw`So a pass with these faults does not show that the problem is fixed\.`],
-  [String.raw`The faults are saved in .*\. To repeat them(?:, also as a regression test)?:`, (_, { saved }) => saved !== ''],
+  [
+    String.raw`The faults are saved in .*\. To repeat them(?:, also as a regression test)?:`,
+    (_, { saved }) => saved !== '',
+  ],
   [String.raw`.* cannot be written: .*|\[|\]|To repeat the faults, save them there, and run:|The replays failed: .*`],
   [String.raw` {2}ottla hunt .*`],
 ];
@@ -387,7 +390,9 @@ const PASS: readonly Sentence[] = [
     String.raw`The connection to \S+ broke .* of those that follow a record\.(?: Not tried: the others .*| A request without a response .*)?`,
   ],
   [String.raw`In the run with .*, the application (?:stops at|has moved) .*\.`],
-  [String.raw`This rule has changed no request: .*|The runs had \d+ duplicates?; --fail-on-duplicates reports the first\.`],
+  [
+    String.raw`This rule has changed no request: .*|The runs had \d+ duplicates?; --fail-on-duplicates reports the first\.`,
+  ],
   [String.raw`\S+ is not compared, because the calm runs wrote different numbers of records to it\.`],
   [String.raw`Even without faults, \d+ records gave only .*|The relay of \S+ has had .*`],
   [String.raw`The application committed no offset in a calm run\. .*`],

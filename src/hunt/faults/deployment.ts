@@ -18,6 +18,11 @@ import { atWorkOnRecords } from './work-on-records.ts';
 /** The input is spread over this part of the time that the old instance took to start, because a second start is often quicker. */
 const SHARE_OF_START = 0.8;
 
+/** The default of most clients. */
+const HEARTBEAT_MS = 3_000;
+/** Enough for a fetch, and shorter than the time for which services collect a batch. */
+const BEFORE_HEARTBEAT_MS = 250;
+
 interface Rule extends AtRequest {
   /** With `rolling`, the new instance joins the group before the old one gets SIGTERM. */
   readonly deploy: 'restart' | 'rolling';
@@ -27,9 +32,23 @@ interface Rule extends AtRequest {
 
 export type Deployment = FaultOf<'deployment', Rule>;
 
+/** Whether a member is about to send the heartbeat whose response makes it give up its partitions. */
+function isBeforeHeartbeat({ callers }: Stage['history']): boolean {
+  const timesOf = (name: string): number[] =>
+    [...callers.values()].flatMap(({ api, times }) => (api === name ? times : [])).sort((one, other) => one - other);
+  const syncedMs = timesOf('SyncGroup').at(-1) ?? 0;
+  // Some clients send heartbeats right after they have joined.
+  const [last = syncedMs, beforeLast = syncedMs] = timesOf('Heartbeat')
+    .filter((ms) => ms > syncedMs + BEFORE_HEARTBEAT_MS)
+    .reverse();
+  const intervalMs = last - beforeLast || HEARTBEAT_MS;
+  return systemClock.elapsed() >= last + intervalMs - BEFORE_HEARTBEAT_MS;
+}
+
 /**
  * The old instance goes on working while the new one starts, so that what the new one loads at its start gets stale. Half of the
- * remaining steps come in that time: spread over the start, and the last of them when the new instance asks to join.
+ * remaining steps come in that time: spread over the start, and the last of them when the new instance asks to join. One more
+ * comes just before the old instance learns of the rebalance, so that it has unfinished records then.
  */
 function rollingInput({ app, history }: Stage): (stepsLeft: number) => boolean {
   let start: { readonly atMs: number; readonly steps: number } | undefined;
@@ -42,7 +61,8 @@ function rollingInput({ app, history }: Stage): (stepsLeft: number) => boolean {
     );
     const readyMs = Math.min(start.atMs, ...fetchesMs) - (app.service.instances[0]?.startMs ?? 0);
     const progress = Math.min((systemClock.elapsed() - start.atMs) / (SHARE_OF_START * readyMs), 1);
-    const allowed = history.joining.size > 0 ? share : Math.floor(progress * (share - 1));
+    const ofRebalance = Number(stepsLeft > 1 && isBeforeHeartbeat(history));
+    const allowed = history.joining.size > 0 ? share + ofRebalance : Math.floor(progress * (share - 1));
     return start.steps - stepsLeft >= allowed;
   };
 }

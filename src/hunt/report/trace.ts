@@ -55,7 +55,11 @@ export function consumptionIn(run: Run, { second }: Baseline): Pick<History, 'de
     const lives = instancesOf(request, run).map((number) => run.instances[number - 1]?.endMs ?? Infinity);
     return lives.length === 0 || lives.some((endMs) => atMs <= endMs);
   };
-  return { deliveries: deliveries.filter(counts).filter(hasReader), commits: commits.filter(counts), jumps: jumps.filter(counts) };
+  return {
+    deliveries: deliveries.filter(counts).filter(hasReader),
+    commits: commits.filter(counts),
+    jumps: jumps.filter(counts),
+  };
 }
 
 export function tracesOf(inputs: readonly StoredRecord[], run: Run, baseline: Baseline): Trace[] {
