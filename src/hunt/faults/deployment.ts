@@ -33,15 +33,10 @@ interface Rule extends AtRequest {
 export type Deployment = FaultOf<'deployment', Rule>;
 
 /** Whether a member is about to send the heartbeat whose response makes it give up its partitions. */
-function isBeforeHeartbeat({ callers }: Stage['history']): boolean {
-  const timesOf = (name: string): number[] =>
-    [...callers.values()].flatMap(({ api, times }) => (api === name ? times : [])).sort((one, other) => one - other);
-  const syncedMs = timesOf('SyncGroup').at(-1) ?? 0;
-  // Some clients send heartbeats right after they have joined.
-  const [last = syncedMs, beforeLast = syncedMs] = timesOf('Heartbeat')
-    .filter((ms) => ms > syncedMs + BEFORE_HEARTBEAT_MS)
-    .reverse();
-  const intervalMs = last - beforeLast || HEARTBEAT_MS;
+function isBeforeHeartbeat({ heartbeatsMs }: Stage['history']): boolean {
+  const [beforeLast = 0, last = beforeLast] = heartbeatsMs.slice(-2);
+  // Some clients send a heartbeat right after they have joined.
+  const intervalMs = last - beforeLast > BEFORE_HEARTBEAT_MS ? last - beforeLast : HEARTBEAT_MS;
   return systemClock.elapsed() >= last + intervalMs - BEFORE_HEARTBEAT_MS;
 }
 

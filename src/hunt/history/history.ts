@@ -116,6 +116,8 @@ export class OpenHistory {
   /** Whether a client has joined a group. */
   hasMembers = false;
   readonly joining = new Set<SeenRequest>();
+  /** When the last SyncGroup request arrived, and the heartbeats of the classic protocol since. */
+  heartbeatsMs: number[] = [];
   /** The ends of partitions that clients have asked for with ListOffsets. */
   readonly listedEnds = new Set<'earliest' | 'latest'>();
   /** The longest timeout of a Produce request or a session. */

@@ -52,6 +52,8 @@ export class Recorder implements Check {
   }
 
   requested(exchange: Exchange, request: SeenRequest): Outcome {
+    if (request.api === 'SyncGroup') this.#history.heartbeatsMs = [request.arrivedMs];
+    if (request.api === 'Heartbeat') this.#history.heartbeatsMs.push(request.arrivedMs);
     const own = COUNTED.has(request.api) ? this.#counted(exchange, request) : undefined;
     const outcomes = [own, noteResponse(this.#history, request)];
     return {
