@@ -55,7 +55,10 @@ describe('a KafkaContainer with ZooKeeper', () => {
       kafka,
       `${SCRIPT} --create --topic lines --partitions 1; printf 'tea\\ncafé\\n' | kafka-console-producer ${client}`,
     );
-    const read = await sh(kafka, `kafka-console-consumer ${client} --from-beginning --max-messages 2 | grep caf`);
+    const read = await sh(
+      kafka,
+      `kafka-console-consumer ${client} --property print.key=false --from-beginning --max-messages 2 | grep -v tea`,
+    );
     assert.deepEqual([read.stdout, read.exitCode], ['café\n', 0]);
     assert.equal((await sh(kafka, `timeout 0.2 kafka-console-consumer ${client}`)).exitCode, 124);
   });
@@ -157,6 +160,36 @@ it('joins a ZooKeeper, a Kafka and a registry on a network', async () => {
   assert.equal((await sh(registry, 'curl -s localhost:8081/subjects')).stdout, '["a-value"]');
 });
 
+it('lets a registry find Kafka by its IP address or by a port of the host', async () => {
+  await using kafka = await new KafkaContainer(CP_KAFKA).start();
+  for (const address of [`${kafka.getIpAddress('bridge')}:9092`, `host.docker.internal:${kafka.getMappedPort(9093)}`]) {
+    await using registry = await new GenericContainer('confluentinc/cp-schema-registry:7.6.0')
+      .withEnvironment({ SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS: address })
+      .withExposedPorts(8081)
+      .start();
+    const register = async (type) => {
+      const body = JSON.stringify({ schema: `"${type}"` });
+      const url = `http://localhost:${registry.getMappedPort(8081)}/subjects/a-value/versions`;
+      return (await fetch(url, { method: 'POST', headers: { 'content-type': 'application/json' }, body })).json();
+    };
+    assert.partialDeepStrictEqual([await register('string'), await register('int')], [{ id: 1 }, { error_code: 409 }]);
+  }
+});
+
+it('changes the advertised listeners of a broker with ZooKeeper, as the module for Rust does', async () => {
+  await using kafka = await new GenericContainer('confluentinc/cp-kafka:6.1.1')
+    .withEnvironment({
+      KAFKA_ZOOKEEPER_CONNECT: 'localhost:2181',
+      KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://localhost:9092',
+      KAFKA_JMX_PORT: '9101',
+    })
+    .withExposedPorts(9092, 9101)
+    .start();
+  const change = `--entity-type brokers --entity-name 1001 --add-config advertised.listeners=[PLAINTEXT://localhost:${kafka.getMappedPort(9092)}]`;
+  assert.equal((await sh(kafka, `kafka-configs --alter --bootstrap-server localhost:9092 ${change}`)).exitCode, 0);
+  await assertServes(kafka.getMappedPort(9092));
+});
+
 it('makes one cluster of three voters, which loses no record with a broker', async () => {
   const network = await new Network().start();
   const start = (id) =>
@@ -200,7 +233,7 @@ it('runs a start script with a background job, reads a bind mount, and checks th
 
 it('starts Redpanda with its registry, its proxy and rpk', async () => {
   await using redpanda = await new RedpandaContainer('docker.redpanda.com/redpandadata/redpanda:v25.2.4').start();
-  assert.equal((await redpanda.exec(['rpk', 'topic', 'create', 'made'])).exitCode, 0);
+  assert.equal((await redpanda.exec(['rpk', 'topic', 'create', 'made'])).stdout, 'TOPIC  STATUS\nmade   OK\n');
   assert.equal(await endOf(redpanda.getMappedPort(9092), 'made'), '0');
   assert.deepEqual(await (await fetch(`${redpanda.getSchemaRegistryAddress()}/subjects`)).json(), []);
   assert.ok((await (await fetch(`${redpanda.getRestProxyAddress()}/topics`)).text()).includes('made'));

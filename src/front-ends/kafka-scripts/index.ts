@@ -87,6 +87,7 @@ const SCRIPTS: ReadonlyMap<string, Script> = new Map([
 
 const SYSTEM = { fs: diskFileSystem, clock: systemClock, random: systemRandom };
 const LEAVING_MS = 500;
+const RENAMING_RELEASE = 4.2;
 /** These use the processes or the data folders of a broker. */
 const OF_SERVERS = /^kafka-(server-|storage|dump-log)/;
 
@@ -147,7 +148,7 @@ export function runScriptOn(
 
 /** Runs a client script with the files and the network of a container. The signal stands for SIGTERM. */
 export function runScriptIn(
-  container: Pick<ClientEnvironment, 'fs' | 'route'> & { readonly signal: AbortSignal },
+  container: Pick<ClientEnvironment, 'fs' | 'route'> & { readonly signal: AbortSignal; readonly release: string },
   name: string,
   args: readonly string[],
   input?: Buffer,
@@ -155,6 +156,7 @@ export function runScriptIn(
   const { signal } = container;
   return captured(input, signal, async (terminal) => {
     const session = new Session(terminal, { ...SYSTEM, ...container });
+    session.hasNotices = Number(container.release) >= RENAMING_RELEASE;
     const running = runSession(name, args, session);
     // A script that handles the signal has set the exit code, and gets a moment to leave its group.
     const killed = aborted(signal, session).then(() => sleep(systemClock, terminal.exitCode ? LEAVING_MS : 0));

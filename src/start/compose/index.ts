@@ -8,11 +8,11 @@ export { readCompose, type Composition } from './read-compose.ts';
 export type { ComposeReport } from './report.ts';
 
 // For the containers of Testcontainers, which start one by one.
-export { programName, type Answer, type Call, type Live, type Outcome, type Trace } from './file/calls.ts';
+export { type Answer, type Call, type Live } from './file/calls.ts';
 export type { Mount } from './file/definition.ts';
 export { mountedBytes, mountedText, type PublishedPort, type Service } from './file/service.ts';
 export { publishedAs } from './host-listeners.ts';
-export { clusterKey, compatibilityOf, httpPortsOf, registryConfigsOf, roleOfImage, type Role } from './images.ts';
+export { clusterKey, compatibilityOf, httpPortsOf, registryConfigsOf, roleOfImage } from './images.ts';
 export { runRpk, withoutConnection } from './init-containers.ts';
 export { translateRpk } from './rpk.ts';
 export { hostsIn, mainCommand, NO_TRACE, refusedLine, serverStart, startsServer, valuesOf } from './programs.ts';

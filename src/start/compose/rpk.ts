@@ -14,6 +14,8 @@ export interface RpkCommand {
   readonly input?: (bytes: Buffer) => Buffer;
   /** Makes the output of `rpk` from that of the scripts. */
   readonly output: (text: string) => string;
+  /** False if the output is that of Kafka's script, or only a part of that of `rpk`. */
+  readonly hasOutputOfRpk: boolean;
 }
 
 const OF_REDPANDA =
@@ -92,6 +94,7 @@ export function translateRpk(args: readonly string[], environment: Variables): R
     scripts,
     dropped,
     output,
+    hasOutputOfRpk: false,
   });
   const words = positionals.slice(positionals[0] === 'security' ? 1 : 0);
   if (WAITING.test(words.join(' '))) return command([], () => HEALTHY);
@@ -105,13 +108,17 @@ export function translateRpk(args: readonly string[], environment: Variables): R
       .filter((value) => value !== '-1');
   switch (`${kind} ${action}`) {
     case 'topic create':
-      return forTopics(
-        '--create',
-        ...each('partitions', count('partitions')),
-        ...each('replication-factor', count('replicas')),
-        ...each('config', configs),
-        ...(last('if-not-exists') === undefined ? [] : ['--if-not-exists']),
-      );
+      return {
+        ...forTopics(
+          '--create',
+          ...each('partitions', count('partitions')),
+          ...each('replication-factor', count('replicas')),
+          ...each('config', configs),
+          ...(last('if-not-exists') === undefined ? [] : ['--if-not-exists']),
+        ),
+        output: (text) => creationTable(text, names),
+        hasOutputOfRpk: true,
+      };
     case 'topic produce': {
       const records =
         names.length === 1 && last('partitions') === undefined && recordsOf(last('format'), last('key'), all('header'));
@@ -125,7 +132,10 @@ export function translateRpk(args: readonly string[], environment: Variables): R
       return forTopics('--describe');
     case 'topic list':
     case 'topic ls':
-      return command([['kafka-topics', '--describe', '--exclude-internal']], (text) => topicTable(text, names));
+      return {
+        ...command([['kafka-topics', '--describe', '--exclude-internal']], (text) => topicTable(text, names)),
+        hasOutputOfRpk: true,
+      };
     case 'topic alter-config': {
       const list = configs.map((text) => text.replace(/=(.*)/s, '=[$1]')).join();
       return command(
@@ -184,6 +194,17 @@ function recordsOf(
           .replace(/[^\n]*\n|[^\n]+/g, (line) => start + (separator ? line.replace(separator, '\t') : line)),
       ),
   };
+}
+
+/** @param output has one line for each topic that was created or refused */
+function creationTable(output: string, names: readonly string[]): string {
+  const width = Math.max('TOPIC'.length, ...names.map(({ length }) => length)) + 2;
+  const failures = output.split('\n').filter((line) => /^(TOPIC_ALREADY_EXISTS|Error)/.test(line));
+  const statusOf = (name: string): string =>
+    output.includes(`Created topic ${name}.\n`) ? 'OK' : (failures.shift() ?? 'OK (topic already exists)');
+  return ['TOPIC', ...names]
+    .map((name, at) => `${name.padEnd(width)}${at === 0 ? 'STATUS' : statusOf(name)}\n`)
+    .join('');
 }
 
 function topicTable(described: string, wanted: readonly string[]): string {

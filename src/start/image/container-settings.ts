@@ -28,10 +28,21 @@ export interface ContainerSettings extends Pick<InitialContents, 'topics' | 'use
   readonly notes: Readonly<Record<'configs' | 'listeners' | 'security', readonly string[]>>;
 }
 
+/** Those of `confluent-local`, which matter if only the advertised ones are replaced. */
+const LOCAL_LISTENERS = {
+  KAFKA_LISTENERS: 'PLAINTEXT://localhost:29092,CONTROLLER://localhost:29093,PLAINTEXT_HOST://0.0.0.0:9092',
+  KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,PLAINTEXT_HOST:PLAINTEXT',
+};
+
 /** The variables that its image reads. */
 export function effectiveVariables(container: ContainerDescription): Variables {
   const ignored = ignoredVariables(container);
-  return Object.fromEntries(Object.entries(container.environment).filter(([name]) => !ignored.includes(name)));
+  const { image, environment } = container;
+  const hasLocal =
+    image.includes('confluent-local') &&
+    environment['KAFKA_ADVERTISED_LISTENERS']?.includes('PLAINTEXT_HOST:') === true;
+  const all = { ...(hasLocal && LOCAL_LISTENERS), ...environment };
+  return Object.fromEntries(Object.entries(all).filter(([name]) => !ignored.includes(name)));
 }
 
 /** Throws UnusableConfigError. */

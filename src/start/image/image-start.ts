@@ -69,7 +69,7 @@ export const clusterFolderNotes = (folder: string, { dataDir }: StartOptions, va
   folderNotes([folder], thisContainer(variables), dataDir !== undefined || namesFolder(variables));
 
 export const startedLine = (nodeId: number): string =>
-  'For tools that wait for the log of Apache Kafka: Awaiting socket connections on its listeners; Ready to serve as the new controller; ' +
+  'For tools that wait for the log of Apache Kafka: Awaiting socket connections on its listeners; Ready to serve as the new controller; Transition from STARTING to STARTED; ' +
   `[KafkaServer id=${nodeId}] started (kafka.server.KafkaServer); ` +
   `Transitioning from RECOVERY to RUNNING; [KafkaRaftServer nodeId=${nodeId}] Kafka Server started (kafka.server.KafkaRaftServer)\n`;
 

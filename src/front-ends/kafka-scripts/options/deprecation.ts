@@ -12,8 +12,9 @@ export function spellingOf<Name extends string>(
   notice: readonly [before: string, after: string] = ['Option', 'is'],
 ): Name {
   if (options.atMostOne(older, current) !== older) return current;
-  session.print(
-    `${notice.join(` --${older} `)} deprecated and will be removed in a future version. Use --${current} instead.`,
-  );
+  if (session.hasNotices)
+    session.print(
+      `${notice.join(` --${older} `)} deprecated and will be removed in a future version. Use --${current} instead.`,
+    );
   return older;
 }

@@ -166,7 +166,7 @@ async function contentsOf(
 function keepLongConfigs(file: unknown): void {
   const { cluster, topics, matrix } = isPlainObject(file) ? file : {};
   const configs = [cluster, topics].flat().map((each: unknown) => (isPlainObject(each) ? each['config'] : undefined));
-  for (const values of [...configs, ...Object.values(matrix ?? {})] as unknown[])
+  for (const values of [...configs, ...Object.values(isPlainObject(matrix) ? matrix : {})])
     for (const [name, value] of Object.entries(values ?? {}))
       if (typeof value === 'bigint') Reflect.set(values as object, name, String(value));
 }

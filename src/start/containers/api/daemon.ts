@@ -154,8 +154,11 @@ export class Daemon {
         name,
         ...[...networks.values()].flatMap((each) => each.aliases),
       ]);
-      return hostsIn(brokersOfRegistry({ environment })).some(
-        (host) => host.endsWith('.internal') || names.some((each) => each.toLowerCase() === host),
+      const all = [...this.#options.lifecycle.all];
+      return brokersOfRegistry({ environment }).some(({ host, port }) =>
+        host.endsWith('.internal')
+          ? !all.some((each) => each.publishes(port))
+          : names.some((each) => each.toLowerCase() === host),
       );
     }
     // Node's library connects a container with aliases to its network only after the creation.

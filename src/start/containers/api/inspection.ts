@@ -1,7 +1,7 @@
 /** Containers, images and networks as the Docker Engine API describes them. */
 import { hash } from 'node:crypto';
 import { isoTime } from '../../../base/index.ts';
-import { CONTAINER_ADDRESS, hasLabel, type HostedContainer } from '../hosted/container.ts';
+import { hasLabel, type HostedContainer } from '../hosted/container.ts';
 import { wordsOf } from '../hosted/creation.ts';
 import { commandOf } from '../hosted/image-files.ts';
 
@@ -21,7 +21,7 @@ const HOST_CONFIG = {
   ...{ Privileged: false, ReadonlyRootfs: false, Memory: 0, NanoCpus: 0, ShmSize: 0, ExtraHosts: null },
 };
 const ADDRESSES = {
-  ...{ EndpointID: '', Gateway: GATEWAY, IPAddress: CONTAINER_ADDRESS, IPPrefixLen: 24, MacAddress: '' },
+  ...{ EndpointID: '', Gateway: GATEWAY, IPPrefixLen: 24, MacAddress: '' },
   ...{ IPv6Gateway: '', GlobalIPv6Address: '', GlobalIPv6PrefixLen: 0 },
 };
 
@@ -32,11 +32,19 @@ export const imageOf = (image: string): object => ({
   ...{ GraphDriver: { Name: 'ottla', Data: {} }, RootFS: { Type: 'layers', Layers: [] } },
 });
 
-const networksOf = ({ networks }: HostedContainer): object =>
+const networksOf = ({ networks, address }: HostedContainer): object =>
   Object.fromEntries(
     [...networks].map(([name, { id, aliases }]) => [
       name,
-      { IPAMConfig: null, Links: null, DriverOpts: null, Aliases: aliases, NetworkID: id, ...ADDRESSES },
+      {
+        IPAMConfig: null,
+        Links: null,
+        DriverOpts: null,
+        Aliases: aliases,
+        NetworkID: id,
+        ...ADDRESSES,
+        IPAddress: address,
+      },
     ]),
   );
 
@@ -84,7 +92,7 @@ export function inspectionOf(container: HostedContainer): object {
     NetworkSettings: {
       ...{ Bridge: '', SandboxID: '', SandboxKey: '', HairpinMode: false, SecondaryIPAddresses: null },
       ...{ SecondaryIPv6Addresses: null, LinkLocalIPv6Address: '', LinkLocalIPv6PrefixLen: 0 },
-      ...{ ...ADDRESSES, Ports, Networks: networksOf(container) },
+      ...{ ...ADDRESSES, IPAddress: container.address, Ports, Networks: networksOf(container) },
     },
   };
 }

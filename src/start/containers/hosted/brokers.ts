@@ -8,7 +8,7 @@ import {
   splitList,
   type Properties,
 } from '../../../config/index.ts';
-import { clusterKey, dataMount, hostsIn, readCluster, readNodes } from '../../compose/index.ts';
+import { clusterKey, dataMount, hostsIn, NO_TRACE, readCluster, readNodes } from '../../compose/index.ts';
 import type { BrokerNode, Notes, Service } from '../../compose/index.ts';
 import { refuse, startedLine } from '../../image/index.ts';
 import { completeOptions, readContainerPlan, startProxy, withCellOfRun, type TestKit } from '../../launch/index.ts';
@@ -26,11 +26,23 @@ export interface BrokersOptions extends Pick<ComposeOptions, 'startedBy' | 'evid
 
 type Planned = ReturnType<typeof readCluster>;
 
+interface Started {
+  readonly service: Service;
+  /** The index of its first one in the servers of the container. */
+  readonly firstServer: number;
+  readonly notes: Notes;
+}
+
+const GRACE_MS = 10_000;
 const QUORUM = ['controller.quorum.voters', 'controller.quorum.bootstrap.servers', ZOOKEEPER];
 /** These could read or write files of the host, or open its ports. */
 const OF_HOST = /^(config\.providers$|ottla\.(?!(as|strict)$))/;
+const REMOTE_STORAGE = 'remote.log.storage.system.enable=true';
 /** Apache Kafka's defaults for its own topics, which a broker that starts first must not lower. */
 const OF_CLUSTER = new Map([...clusterProperties(3)].filter(([name]) => /^(offsets|transaction|share)\./.test(name)));
+/** Modules that change `advertised.listeners` wait for these. */
+const ZOOKEEPER_LINES =
+  'For tools that wait for the log of a broker with ZooKeeper: Creating new log file; Checking need to trigger auto leader balancing\n';
 const REDPANDA_STARTED =
   'For tools that wait for the log of Redpanda: Started Kafka API server; Successfully started Redpanda!\n';
 
@@ -41,6 +53,8 @@ export class Brokers {
   #completed: ComposeOptions | undefined;
   /** By their voters or their ZooKeeper. */
   readonly #clusters = new Map<string, Cluster>();
+  /** Only those with ZooKeeper. */
+  readonly #started = new WeakMap<HostedContainer['life'], Started>();
   /** The container that has had its data in a volume or a folder of the host. */
   readonly #volumes = new Map<string, HostedContainer>();
 
@@ -89,7 +103,12 @@ export class Brokers {
   read(service: Service): BrokerNode {
     // Without its command, it cannot be taken for an init container.
     const [node] = readNodes([{ ...service, program: [] }], this.#flags, {}, true) as [BrokerNode];
-    const name = node.given.keys().find((each) => OF_HOST.test(each) && node.redpanda === undefined);
+    const [name] =
+      node.given
+        .entries()
+        .find(([each, value]) =>
+          OF_HOST.test(each) ? node.redpanda === undefined : `${each}=${value}` === REMOTE_STORAGE,
+        ) ?? [];
     return name === undefined ? node : refuse(name, 'would reach the host, so Ottla does not take it from a container');
   }
 
@@ -100,6 +119,8 @@ export class Brokers {
     this.#checkVolume(container, given);
     const cluster = this.#join(container, node);
     const notes: Notes = new Map();
+    if (given.has(ZOOKEEPER))
+      this.#started.set(container.life, { service, notes, firstServer: container.servers.length });
     const configs = mergeProperties(cluster.canGrow ? OF_CLUSTER : new Map(), node.configs);
     const read = readCluster([{ ...node, configs }], [], new Set(), notes, {
       schemaRegistry: true,
@@ -113,11 +134,32 @@ export class Brokers {
     const roles = splitList(given.get('process.roles') ?? 'broker');
     if (roles.includes('controller')) await this.#openController(container, given, cluster, nodeId);
     if (roles.includes('broker')) await this.#openBroker(container, node, planned, notes, queued);
+    const jmxPort = Number(service.environment['KAFKA_JMX_PORT'] ?? service.environment['JMX_PORT']);
+    if (jmxPort > 0)
+      await openPlaceholder(container, jmxPort, () => this.#summary.refused(container, 'Ottla has no JMX'));
     const closed = service.ports.map(({ target }) => target).filter((target) => !container.openPorts.has(target));
     for (const text of notes.keys()) this.#summary.note(container, text);
     if (closed.length > 0) this.#summary.note(container, `nothing listens on these ports: ${closed.join(', ')}`);
     this.#summary.hosted(container, `Apache Kafka ${planned.release}`);
+    if (given.has(ZOOKEEPER)) container.log.print(ZOOKEEPER_LINES);
     container.log.print(redpanda === undefined ? startedLine(nodeId) : REDPANDA_STARTED);
+  }
+
+  /** With ZooKeeper, `advertised.listeners` is a dynamic config. */
+  canAdvertise(container: HostedContainer): boolean {
+    return this.#started.has(container.life) && this.count(container) > 0;
+  }
+
+  /** Starts the broker again with these listeners, on the same data and ports. */
+  async advertise(container: HostedContainer, listeners: string): Promise<void> {
+    const { service, firstServer, notes } = this.#started.get(container.life) as Started;
+    const { trace = NO_TRACE } = service;
+    const args = [...(trace.server?.args ?? []), '--override', `advertised.listeners=${listeners}`];
+    const changed = { ...service, trace: { ...trace, server: trace.server && { ...trace.server, args } } };
+    this.read(changed);
+    for (const server of container.servers.splice(firstServer).reverse()) await server.stop(GRACE_MS);
+    for (const text of notes.keys()) this.#summary.retract(container, text);
+    await this.start(container, changed, []);
   }
 
   /** Deletes the data of its broker. */

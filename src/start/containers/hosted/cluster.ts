@@ -9,7 +9,7 @@ import type { openLog } from '../../process/index.ts';
 import type { HostedContainer, Server } from './container.ts';
 
 /** `ottla-switch` names the test that starts a container, for the findings. */
-const TEST_LABEL = 'ottla.test';
+const TEST_LABEL = 'org.ottla.test';
 
 type Node = Kit['nodes']['first'];
 

@@ -3,6 +3,7 @@ import { EventEmitter } from 'node:events';
 import { posix } from 'node:path';
 import type { InMemoryFs } from 'just-bash/browser';
 import { isLoopback, systemClock, systemRandom } from '../../../base/index.ts';
+import type { Address } from '../../../adapters/network/index.ts';
 import { mountedText, type loadInterpreter, type Mount, type Service } from '../../compose/index.ts';
 import { ContainerLog } from './container-log.ts';
 import { serviceOf, type Creation } from './creation.ts';
@@ -24,10 +25,10 @@ export interface Endpoint {
 
 export type Interpreter = Awaited<ReturnType<typeof loadInterpreter>>;
 
-/** An address for documentation (RFC 5737), at which no client can reach a broker of the host by mistake. */
-export const CONTAINER_ADDRESS = '192.0.2.1';
+/** Addresses for documentation (RFC 5737), at which no client can reach a broker of the host by mistake. */
+const ADDRESSES = Array.from({ length: 254 }, (_, at) => `192.0.2.${at + 1}`);
 /** `ottla-switch` finds the control API of a ready broker in this label. */
-export const CONTROL_LABEL = 'ottla.control-url';
+export const CONTROL_LABEL = 'org.ottla.control-url';
 /** Files that the interpreter and Ottla write. */
 const NOT_OF_USER = /^\/((usr\/)?bin|dev|proc)\//;
 
@@ -42,6 +43,8 @@ export class HostedContainer extends EventEmitter<Record<'changed' | 'idle' | 'e
   readonly createdMs = systemClock.now();
   readonly creation: Creation;
   readonly role: HostedRole;
+  /** Only the containers of this process can use it. */
+  readonly address: string;
   readonly labels: Record<string, string>;
   readonly log = new ContainerLog();
   readonly files: InMemoryFs;
@@ -76,6 +79,7 @@ export class HostedContainer extends EventEmitter<Record<'changed' | 'idle' | 'e
     this.setMaxListeners(0).log.setMaxListeners(0);
     this.creation = creation;
     this.role = role;
+    this.address = ADDRESSES.find((free) => all.values().every(({ address }) => address !== free)) ?? '';
     this.labels = { ...creation.Labels };
     this.service = serviceOf(creation, this.id, name || `ottla_${this.id.slice(0, 12)}`);
     this.#all = all;
@@ -110,13 +114,25 @@ export class HostedContainer extends EventEmitter<Record<'changed' | 'idle' | 'e
   /** The container that a program in this one reaches under a name. */
   at(host: string): HostedContainer | undefined {
     const name = host.toLowerCase();
-    if (isLoopback(name) || ['', '0.0.0.0', CONTAINER_ADDRESS].includes(name)) return this;
+    if (isLoopback(name) || ['', '0.0.0.0'].includes(name)) return this;
+    if (ADDRESSES.includes(name)) return this.#all.values().find(({ address }) => address === name);
     // A link is `name:alias`, and each part can be a path.
     const links = this.creation.HostConfig.Links.map((link) => link.split(':').map((each) => posix.basename(each)));
     const [linked] = links.find((each) => each.at(-1) === name) ?? [];
     return linked === undefined
       ? this.neighbours.find((each) => each.names.includes(name))
       : [...this.#all].find((each) => each.service.name === linked);
+  }
+
+  /** Like `at`, and also for a published port of the host. */
+  behind({ host, port }: Address): HostedContainer | undefined {
+    const isOfHost = host.endsWith('.internal') || (this.service.networkMode === 'host' && this.at(host) === this);
+    return isOfHost ? this.#all.values().find((each) => each.publishes(port)) : this.at(host);
+  }
+
+  publishes(port: number): boolean {
+    const { networkMode, ports } = this.service;
+    return networkMode === 'host' ? this.openPorts.has(port) : ports.some((each) => each.port === port);
   }
 
   isOpen(host: string, port: number): boolean {

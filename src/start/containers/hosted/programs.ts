@@ -12,8 +12,9 @@ import {
 import type { Address } from '../../../adapters/network/index.ts';
 import { mountedBytes, runRpk, startsServer, translateRpk, valuesOf, withoutConnection } from '../../compose/index.ts';
 import type { Answer, Call } from '../../compose/index.ts';
+import { releaseOf } from '../../image/index.ts';
 import type { ScriptResult } from '../../settings/index.ts';
-import { CONTAINER_ADDRESS, type HostedContainer } from './container.ts';
+import type { HostedContainer } from './container.ts';
 import type { Servers } from './servers.ts';
 
 /** The files have no owners and modes here, and Ottla prepares its data itself. */
@@ -33,7 +34,7 @@ export async function runProgram(
   if (startsServer(call) || (name === 'ottla' && args[0] === 'start')) return servers.start(container, call);
   if (WITHOUT_EFFECT.test(name) || WITHOUT_EFFECT.test(path)) return answered();
   if (name === 'hostname' && /^-[iIfs]$/.test(args.join()))
-    return answered(`${/i/i.test(args.join()) ? CONTAINER_ADDRESS : container.service.hostname}\n`);
+    return answered(`${/i/i.test(args.join()) ? container.address : container.service.hostname}\n`);
   if (/^(nc|ncat|netcat)$/.test(name)) return netcat(container, call);
   if (/^c?ub$/.test(name) && /^(kafka|zk)-ready$/.test(args[0] ?? '')) return untilReady(container, call, servers);
   if (name === 'kafka-storage' && args[0] === 'random-uuid') return answered(`${randomUuid(systemRandom)}\n`);
@@ -45,6 +46,9 @@ export async function runProgram(
     const own = await withoutConnection(call);
     return own && servers.runOnZooKeeper(container, [name, ...own]);
   }
+  const [, advertised] = /^advertised\.listeners=\[?(.*?)\]?$/.exec(valuesOf(args, '--add-config').join()) ?? [];
+  if (name === 'kafka-configs' && advertised !== undefined && servers.brokers.canAdvertise(container))
+    return servers.advertise(container, advertised);
   const service = await container.withFiles();
   const readFile = (file: string): Buffer => {
     const bytes = mountedBytes(service, posix.resolve(call.environment['PWD'] ?? '/', file));
@@ -55,6 +59,7 @@ export async function runProgram(
     fs: Object.assign(new MemoryFileSystem(), { readFile }),
     route: (to: Address) => routeOf(container, to),
     signal: call.signal ?? container.life.signal,
+    release: releaseOf(service, false).release,
   };
   return scripts.runScriptIn(surroundings, name, args, name === 'kafka-console-producer' ? call.input() : undefined);
 }
@@ -96,6 +101,8 @@ async function rpk(container: HostedContainer, call: Call, servers: Servers): Pr
   if (servers.brokers.count(container) === 0) return failed('unable to dial: connection refused');
   if (valuesOf(call.args, '--brokers').some((each) => container.at(each.replace(/:\d+.*/, '')) === undefined))
     return failed(`unable to dial ${command.brokers}: no such host`);
+  if (!command.hasOutputOfRpk)
+    servers.note(container, `the output of rpk ${call.args.slice(0, 2).join(' ')} is not that of Redpanda`);
   const run = (script: readonly string[], input?: Buffer): Promise<ScriptResult> =>
     servers.brokers.runScript(container, script, input);
   const answer = await runRpk(command, call, run);

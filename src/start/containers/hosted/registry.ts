@@ -1,18 +1,13 @@
 /** The container of Confluent's schema registry. */
-import { sleep, systemClock, systemRandom } from '../../../base/index.ts';
+import { addressText, parseAddress, sleep, systemClock, systemRandom } from '../../../base/index.ts';
+import type { Address } from '../../../adapters/network/index.ts';
 import { startSeparateRegistry } from '../../../broker/index.ts';
 import { inProcessTransport } from '../../../client/index.ts';
+import { splitList } from '../../../config/index.ts';
 import { THIS_BROKER } from '../../../metadata/index.ts';
 import { readRegistrySettings, registryConfigs } from '../../../schemas/registry/index.ts';
 import { CreateTopics } from '../../../wire/messages/index.ts';
-import {
-  compatibilityOf,
-  hostsIn,
-  httpPortsOf,
-  publishedAs,
-  registryConfigsOf,
-  type Service,
-} from '../../compose/index.ts';
+import { compatibilityOf, httpPortsOf, publishedAs, registryConfigsOf, type Service } from '../../compose/index.ts';
 import { refuse } from '../../image/index.ts';
 import type { TestKit } from '../../launch/index.ts';
 import { openLog } from '../../process/index.ts';
@@ -24,10 +19,12 @@ import type { HostedContainer } from './container.ts';
 const BROKER_WAIT_MS = 40_000;
 const CHECK_MS = 20;
 
-export const brokersOfRegistry = ({ environment }: Pick<Service, 'environment'>): string =>
-  ['KAFKASTORE_BOOTSTRAP_SERVERS', 'KAFKASTORE_CONNECTION_URL', 'KAFKA_BROKERS']
-    .map((name) => environment[`SCHEMA_REGISTRY_${name}`])
-    .find(Boolean) ?? '';
+/** The addresses of the brokers, or of their ZooKeeper. */
+export function brokersOfRegistry({ environment }: Pick<Service, 'environment'>): Address[] {
+  const names = ['KAFKASTORE_BOOTSTRAP_SERVERS', 'KAFKASTORE_CONNECTION_URL', 'KAFKA_BROKERS'];
+  const list = names.map((name) => environment[`SCHEMA_REGISTRY_${name}`]).find(Boolean) ?? '';
+  return splitList(list.toLowerCase()).flatMap((each) => parseAddress(each.replace(/^\w+:\/\/|\/.*/g, ''), 0) ?? []);
+}
 
 /** Waits for the brokers that it names. Rejects with an error whose message is meant for the user. */
 export async function startRegistry(
@@ -38,14 +35,19 @@ export async function startRegistry(
 ): Promise<void> {
   const addresses = brokersOfRegistry(service);
   const find = (): Cluster['nodes'] =>
-    hostsIn(addresses)
-      .flatMap((host) => container.at(host) ?? [])
+    addresses
+      .flatMap((address) => container.behind(address) ?? [])
       .flatMap((each) => (each.role === 'zookeeper' ? each.neighbours : each))
       .map((each) => brokers.clusterOf(each)?.nodes)
       .find((nodes) => nodes?.brokers()[0]);
-  for (let ms = 0; find() === undefined && ms < BROKER_WAIT_MS && !container.life.signal.aborted; ms += CHECK_MS)
+  const named = `'${addresses.map(addressText).join()}'`;
+  if (find() === undefined) container.log.print(`Waiting for a Kafka container at ${named}\n`);
+  for (let ms = 0; find() === undefined && ms < BROKER_WAIT_MS && !container.life.signal.aborted; ms += CHECK_MS) {
+    // No request needs to wait for this.
+    container.emit('idle');
     await sleep(systemClock, CHECK_MS);
-  const nodes = find() ?? refuse('the schema registry', `finds no Kafka container of its network at '${addresses}'`);
+  }
+  const nodes = find() ?? refuse('the schema registry', `has found no Kafka container at ${named}`);
   const [target = 0] = httpPortsOf(service, 'registry');
   const address = `localhost:${publishedAs(service, target)?.port ?? 0}`;
   const { settings, problems } = readRegistrySettings(

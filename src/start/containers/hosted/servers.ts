@@ -56,6 +56,16 @@ export class Servers {
     return { status: 0, stdout: 'The broker of this container makes this change when it starts.\n', stderr: '' };
   }
 
+  note(container: HostedContainer, text: string): void {
+    this.#summary.note(container, text);
+  }
+
+  async advertise(container: HostedContainer, listeners: string): Promise<Answer> {
+    await this.brokers.advertise(container, listeners);
+    container.portsChanged();
+    return { status: 0, stdout: 'Completed updating config for the broker.\n' };
+  }
+
   /** Answers `ottla start`, `zookeeper-server-start` and the start scripts of the images. */
   async start(container: HostedContainer, call: Call): Promise<Answer> {
     const role = call.name === 'zookeeper-server-start' ? 'zookeeper' : container.role;
@@ -80,7 +90,8 @@ export class Servers {
       return started(call);
     } catch (error) {
       if (!isUserError(error)) throw error;
-      if (!container.life.signal.aborted) this.#summary.refused(container, error.message);
+      // A test that has waited in vain stops the registry.
+      if (!container.life.signal.aborted || role === 'registry') this.#summary.refused(container, error.message);
       return { status: 1, stdout: '', stderr: errorLines(error) };
     }
   }

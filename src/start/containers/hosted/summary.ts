@@ -29,6 +29,10 @@ export class Summary {
     this.add(`${container.service.image}: ${text}`);
   }
 
+  retract({ service }: HostedContainer, text: string): void {
+    this.#lines.delete(printable(`${service.image}: ${text}`));
+  }
+
   /** Also for the end, because a test may ignore an exit code or a status. */
   refused({ service }: HostedContainer, text: string): void {
     this.add(`Refused in ${service.image}: ${text}`);

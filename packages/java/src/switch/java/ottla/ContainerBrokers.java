@@ -19,7 +19,7 @@ import org.testcontainers.utility.TestcontainersConfiguration;
 
 /** The brokers behind the containers of a {@link ContainerServer}. It is not for use in tests. */
 public final class ContainerBrokers {
-    private static final String CONTROL_URL = "ottla.control-url";
+    private static final String CONTROL_URL = "org.ottla.control-url";
     private static final boolean IS_IN_RUN = System.getenv("RUN_BY_OTTLA") != null;
     private static final Queue<Ottla> ATTACHED = new ConcurrentLinkedQueue<>();
 
@@ -67,7 +67,7 @@ public final class ContainerBrokers {
     public static void labelWithTest(CreateContainerCmd command) {
         if (IS_IN_RUN && !TestcontainersConfiguration.getInstance().environmentSupportsReuse()) {
             Map<String, String> labels = new HashMap<>(command.getLabels() == null ? Map.of() : command.getLabels());
-            labels.put("ottla.test", TestNames.current());
+            labels.put("org.ottla.test", TestNames.current());
             command.withLabels(labels);
         }
     }
