@@ -167,12 +167,12 @@ it('lets a registry find Kafka by its IP address or by a port of the host', asyn
       .withEnvironment({ SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS: address })
       .withExposedPorts(8081)
       .start();
-    const register = async (type) => {
+    const post = async (type) => {
       const body = JSON.stringify({ schema: `"${type}"` });
       const url = `http://localhost:${registry.getMappedPort(8081)}/subjects/a-value/versions`;
       return (await fetch(url, { method: 'POST', headers: { 'content-type': 'application/json' }, body })).json();
     };
-    assert.partialDeepStrictEqual([await register('string'), await register('int')], [{ id: 1 }, { error_code: 409 }]);
+    assert.partialDeepStrictEqual([await post('string'), await post('int')], [{ id: 1 }, { error_code: 409 }]);
   }
 });
 
