@@ -33,7 +33,7 @@ import {
   shareOffsets,
   ShareSession,
 } from '../support/share-member.ts';
-import { until } from '../support/until.ts';
+import { eventually, until } from '../support/until.ts';
 import { WireClient } from '../support/wire-client.ts';
 
 jest.setTimeout(120_000);
@@ -105,7 +105,7 @@ describe('sessions', () => {
     cleanups.push(() => broker.stop());
     const wire = await WireClient.connect(broker.port);
     await configureGroup(wire, 'workers', { 'share.auto.offset.reset': 'earliest' });
-    const { topicId } = await joinShareGroup(wire, 'workers', 'first', 'jobs');
+    const { topicId } = await eventually(() => joinShareGroup(wire, 'workers', 'first', 'jobs'));
     const session = new ShareSession(wire, 'workers', 'first', topicId);
     const topics = [
       { topicId, partitions: [0, 1].map((partitionIndex) => ({ partitionIndex, acknowledgementBatches: [] })) },
