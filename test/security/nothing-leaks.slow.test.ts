@@ -144,12 +144,20 @@ const PORTS = {
   'front-ends/proxy/open-proxy.ts': [/HTTP proxy is on \S+:(\d+)/, '/topics'],
 } as const;
 
-test('the table has every HTTP port', () => {
+/** No setting opens these to another machine. */
+const LOOPBACK_PORTS = [
+  'security/authentication/certificates/token-issuer.ts',
+  'start/containers/hosted/redpanda-admin.ts',
+];
+
+test('the tables have every HTTP port', () => {
   const source = join(import.meta.dirname, '../../src');
   const files = readdirSync(source, { recursive: true, encoding: 'utf8' })
     .filter((name) => /(?<!\.test)\.ts$/.test(name))
     .filter((name) => readFileSync(join(source, name), 'utf8').includes('new HttpListener('));
-  expect(files.map((name) => name.replaceAll('\\', '/')).sort()).toEqual(Object.keys(PORTS).sort());
+  expect(files.map((name) => name.replaceAll('\\', '/')).sort()).toEqual(
+    [...Object.keys(PORTS), ...LOOPBACK_PORTS].sort(),
+  );
 });
 
 (ownAddress === undefined ? describe.skip : describe)('another machine', () => {

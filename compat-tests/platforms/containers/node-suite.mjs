@@ -237,6 +237,10 @@ it('starts Redpanda with its registry, its proxy and rpk', async () => {
   assert.equal(await endOf(redpanda.getMappedPort(9092), 'made'), '0');
   assert.deepEqual(await (await fetch(`${redpanda.getSchemaRegistryAddress()}/subjects`)).json(), []);
   assert.ok((await (await fetch(`${redpanda.getRestProxyAddress()}/topics`)).text()).includes('made'));
+  const users = `${redpanda.getAdminAddress()}/v1/security/users`;
+  const body = JSON.stringify({ username: 'ann', password: 'a],b=[c' });
+  assert.equal((await fetch(users, { method: 'POST', body })).status, 200);
+  assert.deepEqual(await (await fetch(users)).json(), ['ann']);
 });
 
 it('fails by name for another image, and ends a container whose settings cannot run', async () => {

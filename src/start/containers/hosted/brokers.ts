@@ -239,14 +239,7 @@ export class Brokers {
       const proxy = await startProxy({ host: 'localhost', port: proxyPort }, plan.settings, running, log.logger);
       container.servers.push({ stop: () => proxy.close() });
     }
-    if (redpanda !== undefined)
-      await openRedpandaAdmin(
-        container,
-        redpanda.admin,
-        running,
-        (words) => this.runScript(container, words),
-        this.#summary,
-      );
+    if (redpanda !== undefined) await openRedpandaAdmin(container, redpanda.admin, running, this.#summary);
     for (const { name, target } of listeners) container.openPorts.set(target, broker.openPorts.get(name));
     for (const { target, port } of container.service.ports)
       if (port === registryPort || port === proxyPort) container.openPorts.set(target, port);

@@ -1,11 +1,11 @@
 /** The part of Redpanda's admin API that suites use to set up and to wait. */
 import * as v from 'valibot';
-import { silentLogger, systemClock } from '../../../base/index.ts';
+import { silentLogger, systemClock, systemRandom } from '../../../base/index.ts';
 import { HttpListener, readBody } from '../../../adapters/http/index.ts';
+import { alterUsers, brokerTransport, Client } from '../../../client/index.ts';
 import { NO_LEADER } from '../../../metadata/index.ts';
 import { publishedAs, type Redpanda } from '../../compose/index.ts';
 import type { RunningBrokers } from '../../launch/index.ts';
-import type { ScriptResult } from '../../settings/index.ts';
 import type { HostedContainer } from './container.ts';
 import type { Summary } from './summary.ts';
 
@@ -25,19 +25,19 @@ export async function openRedpandaAdmin(
   container: HostedContainer,
   { port: target, hasTls, superUsers }: Redpanda['admin'],
   running: RunningBrokers,
-  runScript: (words: readonly string[]) => Promise<ScriptResult>,
   summary: Summary,
 ): Promise<void> {
   const listener = { host: 'localhost', port: publishedAs(container.service, target)?.port ?? 0 };
   const security = await running.security({ ...listener, hasTls, hasUsers: superUsers !== undefined });
   const failure = (code: number, message: string): Response => Response.json({ message, code }, { status: code });
 
-  async function answer(request: Request, user: string | undefined): Promise<Response> {
+  async function answer(request: Request, caller: string | undefined): Promise<Response> {
     const line = `${request.method} ${new URL(request.url).pathname}`;
     if (line === 'GET /') return failure(404, 'Not found');
     if (line === 'GET /v1/status/ready') return Response.json({ status: 'ready' });
-    if (superUsers?.includes(user ?? '') === false) return failure(403, 'Forbidden (superuser role required)');
-    const image = (await running.contentsTarget()).image();
+    if (superUsers?.includes(caller ?? '') === false) return failure(403, 'Forbidden (superuser role required)');
+    const cluster = await running.contentsTarget();
+    const image = cluster.image();
     if (line === 'GET /v1/security/users') return Response.json(image.scramCredentials.users());
     if (line === 'GET /v1/cluster/health_overview') {
       const leaderless = [...image.topics].flatMap(({ name, partitions }) =>
@@ -58,17 +58,13 @@ export async function openRedpandaAdmin(
     }
     const body = v.safeParse(NEW_USER, (await readBody(request, MAX_BYTES))?.toString());
     if (!body.success) return failure(400, body.issues[0].message);
-    const { username, password, algorithm } = body.output;
-    const config = `${algorithm}=[password=${password}]`;
-    const { status, stderr } = await runScript([
-      'kafka-configs',
-      '--alter',
-      '--user',
-      username,
-      '--add-config',
-      config,
-    ]);
-    return status === 0 ? new Response() : failure(400, stderr);
+    const { username: user, password, algorithm: mechanism } = body.output;
+    const { access } = cluster;
+    const client = new Client({ transport: 'local' in access ? brokerTransport(access) : access, clock: systemClock });
+    const [outcome] = await alterUsers(client, [{ user, password, mechanism }], systemRandom).finally(() =>
+      client.close(),
+    );
+    return outcome?.error === undefined ? new Response() : failure(400, outcome.error.message);
   }
 
   const http = new HttpListener({
