@@ -91,7 +91,7 @@ const countOf = (times = 'never'): number => Number.parseInt(times) || ['never',
 const AMOUNT = String.raw`\d+ (?:lines? of the results|records? of \S+)`;
 const MISSING = String.raw`\d+ of ${AMOUNT} (?:wrong or )?missing`;
 const PLACE = String.raw`offset (\d+) of (\S+)-(\d+)`;
-const DELIVERED = String.raw`was (?:never delivered|delivered (once|twice|\d+ times))(?:, and (?:not committed|committed(?: after delivery \d+)?))?`;
+const DELIVERED = String.raw`was (?:never delivered|delivered (once|twice|\d+ times))(?:, but committed|, and (?:not committed|committed(?: after delivery \d+)?))?`;
 const GROUP = String.raw`\d+ records(?: with ".*")?`;
 const SENDER = String.raw`(?:instance \d+(?: or \d+)*|\S.*)`;
 const REQUEST = String.raw`(?:one|the \d+(?:st|nd|rd|th)) (\w+) request of ".*"`;

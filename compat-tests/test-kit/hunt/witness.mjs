@@ -7,9 +7,11 @@ import { appendFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { constants } from 'node:os';
 import { createInterface } from 'node:readline';
+import { stripVTControlCharacters } from 'node:util';
 
-/** The brokers keep only their last 1,000 requests. */
-const SAVE_MS = 2_000;
+/** The brokers keep only their last 1,000 requests, and aiokafka sends that many in a second while a leader is missing. */
+const SAVE_MS = 500;
+const AFTER_SIGTERM_MS = 2_000;
 /** How often it checks that it runs, and that the registry can be reached. */
 const PROBE_MS = 250;
 
@@ -49,7 +51,7 @@ note({ ...instance, atMs: performance.timeOrigin, hasStarted: true });
 const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'] });
 for (const input of [child.stdout, child.stderr])
   createInterface({ input }).on('line', (printed) => {
-    note({ ...instance, printed });
+    note({ ...instance, printed: stripVTControlCharacters(printed) });
     console.log(printed);
   });
 setInterval(() => saveRequests().catch(() => {}), SAVE_MS);
@@ -65,7 +67,7 @@ setInterval(() => {
 }, PROBE_MS);
 process.on('SIGTERM', () => note({ ...instance, hasSigterm: true }));
 // The service gets the signal too, and may outlast the time that it has to stop. The pause keeps the brokers free for its last requests.
-process.on('SIGTERM', () => setTimeout(() => saveAll().catch(() => {}), SAVE_MS));
+process.on('SIGTERM', () => setTimeout(() => saveAll().catch(() => {}), AFTER_SIGTERM_MS));
 child.on('close', (code, signal) => {
   const exitCode = code ?? 128 + constants.signals[signal];
   note({ ...instance, exitCode });

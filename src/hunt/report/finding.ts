@@ -86,6 +86,7 @@ function inputOf(result: Written, run: Run, baseline: Baseline): Pick<Subject, '
 function deliveriesAndCommitOf({ deliveries, commit }: Trace, { hasCommitted }: Baseline): string {
   const delivered = deliveries.length === 0 ? 'was never delivered' : `was delivered ${timesOf(deliveries.length)}`;
   if (commit === undefined) return hasCommitted ? `${delivered}, and not committed` : delivered;
+  if (deliveries.length === 0) return `${delivered}, but committed`;
   const before = deliveries.filter(({ atMs }) => atMs <= commit.request.arrivedMs).length;
   return `${delivered}, and committed${deliveries.length > 1 && before > 0 ? ` after delivery ${before}` : ''}`;
 }

@@ -17,6 +17,13 @@ testWithShell('a program ends with its service, not with its launcher', async ()
   expect(program.endMs).toBeGreaterThanOrEqual(last?.atMs ?? Infinity);
 });
 
+test('the output of a program has no colours', async () => {
+  const program = new Program([process.execPath, '-e', String.raw`console.log('\x1b[32mINFO\x1b[0m up')`], process.env);
+  await until(() => program.output.length > 0);
+  await program.stop();
+  expect(program.output.map(({ text }) => text)).toEqual(['INFO up']);
+});
+
 /** Prints each signal, and then stays for a second one. */
 const COUNTER = `process.on('SIGTERM', () => (console.log('SIGTERM'), setTimeout(process.exit, 500)));
   setInterval(() => {}, 1000);

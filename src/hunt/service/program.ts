@@ -1,4 +1,5 @@
 /** A process of the user with its children, and its output. */
+import { stripVTControlCharacters } from 'node:util';
 import { systemClock, within } from '../../base/index.ts';
 import { UserCommand } from '../../start/process/index.ts';
 import type { Event } from '../history/history.ts';
@@ -27,6 +28,9 @@ export interface Life {
   /** The time of the last line that was discarded to save memory. */
   readonly discardedMs?: number | undefined;
 }
+
+/** Some loggers write colours to a pipe too. */
+const withoutColours = ({ atMs, text }: Event): Event => ({ atMs, text: stripVTControlCharacters(text) });
 
 export const lastLinesOf = (lives: readonly Life[]): string[] =>
   lives
@@ -58,7 +62,7 @@ export class Program implements Life {
   }
 
   get output(): Event[] {
-    return [...this.#lines, this.#open].filter(({ text }) => !NOISE.test(text));
+    return [...this.#lines, withoutColours(this.#open)].filter(({ text }) => !NOISE.test(text));
   }
 
   /** When it has printed last, or has started. */
@@ -73,7 +77,7 @@ export class Program implements Life {
       .map((text) => text.replaceAll('\t', '  '))
       .map((text) => ({ atMs, text: text.length > KEPT_CHARACTERS ? `${text.slice(0, KEPT_CHARACTERS)}...` : text }));
     this.#open = lines.pop() as Event;
-    for (const line of lines) if (!NOISE.test(line.text)) this.#lines.push(line);
+    for (const line of lines.map(withoutColours)) if (!NOISE.test(line.text)) this.#lines.push(line);
     if (this.#lines.length > 2 * KEPT_LINES)
       this.discardedMs = this.#lines.splice(0, this.#lines.length - KEPT_LINES).at(-1)?.atMs;
   }
