@@ -131,7 +131,7 @@ function schemaRegistry(
       });
       const errorCode = topics[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
       if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS)
-        throw new Error(`${SCHEMAS_TOPIC} could not be created: ${errorName(errorCode)}`);
+        throw new Error(`the topic could not be created: ${topics[0]?.errorMessage ?? errorName(errorCode)}`);
       // Waits until this broker's metadata contain the topic, because later requests need its id.
       await untilKnown(clock, () => (topic()?.partitions[0]?.leader ?? NO_LEADER) !== NO_LEADER, LEADER_MS);
     },

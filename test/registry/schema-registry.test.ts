@@ -25,6 +25,13 @@ describe('registering', () => {
     });
   });
 
+  test('too few brokers for the topic of the schemas are named', async () => {
+    const schemas = { 'orders-value': order() };
+    await expect(
+      startBroker({ config: { 'default.replication.factor': 3, 'offsets.topic.replication.factor': 1 }, schemas }),
+    ).rejects.toThrow(/_schemas failed: the topic could not be created: .*3.*only 1 broker/);
+  });
+
   test('a compatible schema is the next version', async () => {
     await register('next', order());
     expect((await register('next', order(note))).body).toMatchObject({ version: 2 });

@@ -110,8 +110,8 @@ export class RegistryStore {
     const state = await this.read();
     if (revision !== this.#revision) return this.#step(decide);
     const { log, createTopic } = this.#options;
-    if (log.topicId === undefined) await createTopic();
     try {
+      if (log.topicId === undefined) await createTopic();
       await log.append([...state.keepingHighestIds(records), ...records]);
     } catch (error) {
       throw tooLarge(error) ?? new RegistryError(50001, `Write to ${SCHEMAS_TOPIC} failed: ${messageOf(error)}`);
