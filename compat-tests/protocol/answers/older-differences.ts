@@ -104,6 +104,14 @@ export const olderDifferences: readonly OlderDifference[] = [
     'stays until it expires',
   ),
   row(
+    '3.9',
+    /^JoinGroup .*: the member id has expired$/,
+    /groupState$/,
+    'a new group whose only member id has expired unused',
+    'can be Dead',
+    'Empty',
+  ),
+  row(
     BOTH,
     /^(UpdateFeatures|EndTxn v\d+ .*level)/,
     ANY,
