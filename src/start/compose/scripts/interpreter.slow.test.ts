@@ -243,7 +243,7 @@ const LISTED = scripts`
   $TOPICS a; retry $TOPICS b; retry kafka-topics fail; eval "$TOPICS --topic '$t x'"; timeout 9 kafka-topics c; env V=1 sh -ec 'kafka-topics $V "$@"' sh d
   echo 'f() { [[ $1 =~ ^(a|b)$ ]] && create "@{t: -1}¶  x"; return 3; }; declare -a S=("u v")' > "@{s:=$(mktemp)}"; . $s; f a; create $? "@{S[@]}"; false; eval 'create $?'; eval ""; create $?
   create a & wait; { n=2; create b; } & wait $!; (create c; exit 1) & wait; create $n
-  set -eu; for x in fail a; do kafka-topics $x & done; wait; (exit 3) & p=$!; { false; create never; } & wait $p || create $?; wait $! || create $?; false; create never
+  set -eu; for x in fail fail; do kafka-topics $x & done; wait; (exit 3) & p=$!; { false; create never; } & wait $p || create $?; wait $! || create $?; false; create never
   create @{BASH_SOURCE:+}; d=$(mktemp -d); echo 'cd "$(dirname "@{BASH_SOURCE[0]}")"; kafka-topics $(basename "$(pwd)") $1' > $d/a.sh; mkdir -p $d/b/c; mv -f $d/a.sh $d/b; bash $d/b/a.sh x
   d=$(mktemp -d); cp -r topics $d; touch $d/e; echo a > $d/f; echo b >> $d/f; echo c | tee -a $d/f; exec 4<> $d/e; rm -rf $d/topics/a.properties; kafka-topics $(ls -1 $d/topics; cat $d/f)
   shopt -s nullglob; for f in topics/*.properties none/*; do create "$(basename $f .properties)" "$(<$f)"; done; kafka-topics $(find . -maxdepth 2 -type f -name '*.properties' | sort)
