@@ -62,8 +62,10 @@ export interface BrokerAccess {
   readonly connect: Connect;
 }
 
-/** Reaches the local broker in this process, and the others over the network. */
-export function brokerTransport({ local, principal, connect }: BrokerAccess): Transport {
+/** Reaches the local broker in this process, and the others over the network. A transport is returned as it is. */
+export function brokerTransport(access: BrokerAccess | Transport): Transport {
+  if (!('local' in access)) return access;
+  const { local, principal, connect } = access;
   const [own, others] = [inProcessTransport(() => [local], principal), networkTransport([], connect)];
   return { ...own, open: (to, client) => (to.nodeId === local.nodeId ? own : others).open(to, client) };
 }

@@ -4,6 +4,7 @@ import type { Broker, NodeSettings } from '../broker/index.ts';
 import type { GroupEvent } from '../groups/index.ts';
 import type { Interceptor } from '../server/index.ts';
 import type { BrokerDiagnosis } from '../start/launch/index.ts';
+import { apiKeyOf } from '../wire/index.ts';
 import { Produce } from '../wire/messages/index.ts';
 import type { Finding, FindingKind } from './api/index.ts';
 import { Observation } from './findings/observation.ts';
@@ -72,7 +73,7 @@ export function diagnosisOf(settings: NodeSettings, isAlone: boolean): BrokerDia
     return earlier === undefined;
   };
   const interceptor: Interceptor = (frame, connection, run) => {
-    if (frame.length > 1 && frame.readInt16BE(0) === Produce.request.apiKey && !followsWrite()) return run();
+    if (apiKeyOf(frame) === Produce.request.apiKey && !followsWrite()) return run();
     const exchange = Exchange.read(frame, connection);
     if (exchange === undefined) return run();
     history.requested(exchange);

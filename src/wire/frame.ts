@@ -104,3 +104,6 @@ function skipTagged(reader: Reader): void {
     reader.take(reader.uvarint());
   }
 }
+
+/** The API key of a request without its size, or -1 if the frame is too short for one. */
+export const apiKeyOf = (frame: Buffer): number => (frame.length < 2 ? -1 : frame.readInt16BE(0));

@@ -3,6 +3,7 @@ export { ErrorCode, errorName, isRetriable } from './errors.ts';
 export {
   encodeRequestFrame,
   encodeResponseFrame,
+  apiKeyOf,
   readRequestHeader,
   readResponseHeader,
   type RequestFrameHeader,

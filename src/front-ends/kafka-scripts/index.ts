@@ -142,7 +142,7 @@ export function runScriptOn(
   args: readonly string[],
   input?: Buffer,
 ): Promise<Result> {
-  const client = new Client({ transport: 'local' in access ? brokerTransport(access) : access, clock: systemClock });
+  const client = new Client({ transport: brokerTransport(access), clock: systemClock });
   return captured(input, undefined, (terminal) => runScript(name, args, terminal, client));
 }
 

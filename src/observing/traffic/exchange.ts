@@ -1,5 +1,13 @@
 import { ConnectionContext } from '../../server/index.ts';
-import { decodeMessage, Reader, readRequestHeader, WireError, type Infer, type Message } from '../../wire/index.ts';
+import {
+  apiKeyOf,
+  decodeMessage,
+  Reader,
+  readRequestHeader,
+  WireError,
+  type Infer,
+  type Message,
+} from '../../wire/index.ts';
 import { apis, type Api } from '../../wire/messages/index.ts';
 
 /** A request of a client. Its body is decoded on first use. */
@@ -34,7 +42,7 @@ export class Exchange {
 
   /** Undefined if the API is unknown or the header is malformed. */
   static read(frame: Buffer, connection: ConnectionContext): Exchange | undefined {
-    const api = frame.length < 2 ? undefined : apis.get(frame.readInt16BE(0));
+    const api = apis.get(apiKeyOf(frame));
     if (api === undefined) return undefined;
     try {
       return new Exchange(frame, connection, api);

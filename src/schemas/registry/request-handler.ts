@@ -43,7 +43,7 @@ const TIMEOUTS = { timeoutMs: 20_000, requestTimeoutMs: 5_000 } as const;
 /** @param address the address at which other registries reach this one */
 export function openRegistry(options: RequestHandlerOptions, address: Omit<Identity, 'canLead'>): Registry {
   const { access, networkClock } = options;
-  const transport = 'local' in access ? brokerTransport(access) : access;
+  const transport = brokerTransport(access);
   const client = new Client({ transport, clock: networkClock, clientId: 'schema-registry', ...TIMEOUTS });
   const store = new RegistryStore({ ...options, log: new SchemasLog(client, options) });
   const elections = new Elections({

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { nextTick, Queue, type Clock, type Logger } from '../../base/index.ts';
-import { isInMemory, type Chunk } from '../../wire/index.ts';
+import { apiKeyOf, isInMemory, type Chunk } from '../../wire/index.ts';
 import { AnswerPieces } from './answer-pieces.ts';
 import type { BufferPool } from './buffer-pool.ts';
 import { FrameAssembler } from './frame-assembler.ts';
@@ -302,7 +302,7 @@ export class Connection {
       refusal: undefined,
       closing: undefined,
       timing: undefined,
-      pipelined: frame.length >= 2 && this.#pipeline.isPipelined(frame.readInt16BE(0)),
+      pipelined: this.#pipeline.isPipelined(apiKeyOf(frame)),
       heldBytes: frame.length,
     };
     this.#slots.push(slot);

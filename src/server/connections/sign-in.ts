@@ -8,6 +8,7 @@ import type {
 } from '../../security/authentication/index.ts';
 import { principalText, type Principal } from '../../metadata/index.ts';
 import {
+  apiKeyOf,
   decodeMessage,
   encodeResponseFrame,
   ErrorCode,
@@ -111,7 +112,7 @@ export class SignIn implements Requests {
       this.#state = { name: 'handshake' };
     }
     const isBare = this.#state.name === 'tokens' && this.#state.isBare;
-    return !isBare && frame.length >= 2 && OF_SIGN_IN.has(frame.readInt16BE(0))
+    return !isBare && OF_SIGN_IN.has(apiKeyOf(frame))
       ? this.#requests.intercept(frame, connection, (kept) => this.#beginOrRefuse(kept, connection, arrivedMs))
       : this.#beginOrRefuse(frame, connection, arrivedMs);
   }
@@ -131,12 +132,7 @@ export class SignIn implements Requests {
 
   /** Whether this request starts a re-authentication. */
   #restarts(frame: Buffer): boolean {
-    if (
-      this.#session?.endsAtMs === undefined ||
-      frame.length < 2 ||
-      frame.readInt16BE(0) !== SaslHandshake.request.apiKey
-    )
-      return false;
+    if (this.#session?.endsAtMs === undefined || apiKeyOf(frame) !== SaslHandshake.request.apiKey) return false;
     const nowMs = this.#clock.elapsed();
     if (this.#lastRestartMs !== undefined && nowMs - this.#lastRestartMs < MIN_REAUTHENTICATION_INTERVAL_MS)
       return false;

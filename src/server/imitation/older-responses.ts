@@ -1,6 +1,7 @@
 /** Where the releases before Kafka 4 respond in another way that a stock client notices. The suite `answers` compares them with `--as`. */
 import { AclOperation, ConfigResourceType } from '../../metadata/index.ts';
 import {
+  apiKeyOf,
   decodeMessage,
   encodeRequestFrame,
   entryErrors,
@@ -71,7 +72,7 @@ const CHANGES: ReadonlyMap<number, ChangeReply> = new Map([
 export const olderResponses =
   (release: number): Interceptor =>
   (frame, _, run) => {
-    const apiKey = frame.length < 2 ? -1 : frame.readInt16BE(0);
+    const apiKey = apiKeyOf(frame);
     try {
       return (
         (RESULTS.has(apiKey) ? withoutLaterResources(apiKey, frame, release, run) : undefined) ??

@@ -6,6 +6,7 @@ import { ZERO_UUID } from '../../base/index.ts';
 import { javaHashCode } from '../../coordinator/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import {
+  apiKeyOf,
   decodeMessage,
   ErrorCode,
   Reader,
@@ -111,7 +112,7 @@ const unanswered = (): BegunRequest => ({ ready: undefined, reply: new Promise((
 
 /** Undefined for malformed requests too, which the broker refuses. */
 function effectOn(frame: Buffer, image: MetadataImage): Effect {
-  const apiKey = frame.length < 2 ? -1 : frame.readInt16BE(0);
+  const apiKey = apiKeyOf(frame);
   const found = rules.get(apiKey);
   const request = apis.get(apiKey)?.request;
   if (found === undefined || request === undefined) return undefined;

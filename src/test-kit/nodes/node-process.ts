@@ -1,6 +1,7 @@
 import { AdvancingClock, nextTurn, PausableClock } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
 import type { Interceptor } from '../../server/index.ts';
+import { apiKeyOf } from '../../wire/index.ts';
 import { Produce } from '../../wire/messages/index.ts';
 import { postponed, unanswered } from './postponing.ts';
 
@@ -63,7 +64,7 @@ export class NodeProcess {
       return postponed(resumed, frame, run, (kept, runKept) => gated(kept, connection, runKept));
     };
     return (frame, connection, run) => {
-      const isProduce = frame.length >= 2 && frame.readInt16BE(0) === Produce.request.apiKey;
+      const isProduce = apiKeyOf(frame) === Produce.request.apiKey;
       const begun = gated(frame, connection, run);
       const { ready } = begun;
       if (isProduce && ready !== undefined) {

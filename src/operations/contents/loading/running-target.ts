@@ -10,7 +10,7 @@ export async function withTargetOf(
   timeoutMs?: number,
 ): Promise<void> {
   const { access, schemaRegistry, image } = running;
-  const client = helperClient('local' in access ? brokerTransport(access) : access, timeoutMs);
+  const client = helperClient(brokerTransport(access), timeoutMs);
   const target = { client, schemaRegistry, image, clock: systemClock, brokers: () => [], ready: async () => {} };
   await work(target).finally(() => client.close());
 }

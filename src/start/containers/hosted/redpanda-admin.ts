@@ -59,8 +59,7 @@ export async function openRedpandaAdmin(
     const body = v.safeParse(NEW_USER, (await readBody(request, MAX_BYTES))?.toString());
     if (!body.success) return failure(400, body.issues[0].message);
     const { username: user, password, algorithm: mechanism } = body.output;
-    const { access } = cluster;
-    const client = new Client({ transport: 'local' in access ? brokerTransport(access) : access, clock: systemClock });
+    const client = new Client({ transport: brokerTransport(cluster.access), clock: systemClock });
     const [outcome] = await alterUsers(client, [{ user, password, mechanism }], systemRandom).finally(() =>
       client.close(),
     );
