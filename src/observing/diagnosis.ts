@@ -13,15 +13,15 @@ import { GroupHistory } from './traffic/group-history.ts';
 import type { ObservedBrokers } from './traffic/observed-brokers.ts';
 import { placeKey } from './traffic/stored-records.ts';
 
-/** Following a Produce request adds up to half to its CPU time (bench/detached.ts), so a load test ends that. */
+/** The checks add up to half to the CPU time of a Produce request (bench/detached.ts), so they stop above this rate. */
 const MAX_WRITES_PER_SECOND = 3_000;
-const OF_WRITES: readonly FindingKind[] = [
+const WRITE_KINDS: readonly FindingKind[] = [
   ...(['key-in-several-partitions', 'duplicate-write', 'reordered-write', 'lost-write', 'open-transaction'] as const),
   ...(['read-aborted', 'unsafe-acks', 'connection-churn', 'wrong-encoding', 'fails-on-kafka'] as const),
 ];
-const UNFOLLOWED: Finding = {
+const WRITES_UNCHECKED: Finding = {
   ...{ kind: 'incomplete', severity: 'warning', count: 1, client: null, evidence: { offsets: [], requests: [] } },
-  message: `Since clients have sent ${MAX_WRITES_PER_SECOND} Produce requests in a second, these kinds are not checked: ${OF_WRITES.join(', ')}.`,
+  message: `Since clients have sent ${MAX_WRITES_PER_SECOND} Produce requests in a second, these kinds are not checked: ${WRITE_KINDS.join(', ')}.`,
   fix: 'This is no mistake of a client. After `ottla restart`, all kinds are checked again.',
 };
 
@@ -63,17 +63,18 @@ export function diagnosisOf(settings: NodeSettings, isAlone: boolean): BrokerDia
   const observation = new Observation(brokers, oldEnds, undefined, isAlone ? 'all' : 'one broker');
   const history = new GroupHistory(systemClock, settings.config.get('group.initial.rebalance.delay.ms'));
   const second = { endMs: 0, writes: 0 };
-  /** The findings at the time when the checks stopped following writes. Later ones about writes could be false. */
-  let earlier: Finding[] | undefined;
-  const followsWrite = (): boolean => {
-    if (earlier !== undefined) return false;
+  /** The findings when the rate exceeded the limit. Later ones about writes could be false. */
+  let findingsAtLimit: Finding[] | undefined;
+  /** Returns whether this write is checked. */
+  const countWrite = (): boolean => {
+    if (findingsAtLimit !== undefined) return false;
     const nowMs = systemClock.elapsed();
     if (nowMs > second.endMs) Object.assign(second, { endMs: nowMs + 1_000, writes: 0 });
-    if (++second.writes > MAX_WRITES_PER_SECOND) earlier = observation.proven();
-    return earlier === undefined;
+    if (++second.writes > MAX_WRITES_PER_SECOND) findingsAtLimit = observation.proven();
+    return findingsAtLimit === undefined;
   };
   const interceptor: Interceptor = (frame, connection, run) => {
-    if (apiKeyOf(frame) === Produce.request.apiKey && !followsWrite()) return run();
+    if (apiKeyOf(frame) === Produce.request.apiKey && !countWrite()) return run();
     const exchange = Exchange.read(frame, connection);
     if (exchange === undefined) return run();
     history.requested(exchange);
@@ -98,8 +99,10 @@ export function diagnosisOf(settings: NodeSettings, isAlone: boolean): BrokerDia
     },
     async findings() {
       const all = withOneGap(await observation.findings());
-      const isOfWrites = ({ kind }: Finding): boolean => OF_WRITES.includes(kind);
-      return earlier ? [...earlier.filter(isOfWrites), ...all.filter((each) => !isOfWrites(each)), UNFOLLOWED] : all;
+      const isAboutWrites = ({ kind }: Finding): boolean => WRITE_KINDS.includes(kind);
+      return findingsAtLimit
+        ? [...findingsAtLimit.filter(isAboutWrites), ...all.filter((each) => !isAboutWrites(each)), WRITES_UNCHECKED]
+        : all;
     },
     explain: async (group) => history.explain(group),
   };

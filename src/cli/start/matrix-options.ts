@@ -43,8 +43,8 @@ export function matrixOfRun(command: Command, { options, matrix: ofFiles = new M
   const hasReport = (flags.junit ?? flags.summary) !== undefined;
   // A report has a cell even if the flags leave only one.
   const open = [...(flags.matrix === false ? [] : ofFiles)].flatMap(([axis, values]): [string, readonly string[]][] => {
-    const ofFlag = valueOfAxis(flags, axis);
-    return ofFlag === undefined ? [[axis, values]] : hasReport ? [[axis, [ofFlag]]] : [];
+    const flagValue = valueOfAxis(flags, axis);
+    return flagValue === undefined ? [[axis, values]] : hasReport ? [[axis, [flagValue]]] : [];
   });
   const matrix = new Map([...open, ...ofFlags]);
   if (matrix.size === 0) {

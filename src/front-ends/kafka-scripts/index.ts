@@ -156,7 +156,7 @@ export function runScriptIn(
   const { signal } = container;
   return captured(input, signal, async (terminal) => {
     const session = new Session(terminal, { ...SYSTEM, ...container });
-    session.hasNotices = Number(container.release) >= RENAMING_RELEASE;
+    session.printsDeprecations = Number(container.release) >= RENAMING_RELEASE;
     const running = runSession(name, args, session);
     // A script that handles the signal has set the exit code, and gets a moment to leave its group.
     const killed = aborted(signal, session).then(() => sleep(systemClock, terminal.exitCode ? LEAVING_MS : 0));

@@ -32,7 +32,7 @@ export class Session implements ClientEnvironment {
   readonly environment: Terminal['env'];
   readonly route: ClientEnvironment['route'];
   /** Whether it prints the notices about the flags that Kafka 4.2 has renamed (KIP-1147). */
-  hasNotices = true;
+  printsDeprecations = true;
   readonly #given: Client | undefined;
   #client: Client | undefined;
   #answers: AsyncGenerator<string, undefined> | undefined;

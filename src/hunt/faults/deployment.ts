@@ -56,8 +56,8 @@ function rollingInput({ app, history }: Stage): (stepsLeft: number) => boolean {
     );
     const readyMs = Math.min(start.atMs, ...fetchesMs) - (app.service.instances[0]?.startMs ?? 0);
     const progress = Math.min((systemClock.elapsed() - start.atMs) / (SHARE_OF_START * readyMs), 1);
-    const ofRebalance = Number(stepsLeft > 1 && isBeforeHeartbeat(history));
-    const allowed = history.joining.size > 0 ? share + ofRebalance : Math.floor(progress * (share - 1));
+    const extraSteps = Number(stepsLeft > 1 && isBeforeHeartbeat(history));
+    const allowed = history.joining.size > 0 ? share + extraSteps : Math.floor(progress * (share - 1));
     return start.steps - stepsLeft >= allowed;
   };
 }

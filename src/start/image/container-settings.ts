@@ -28,7 +28,7 @@ export interface ContainerSettings extends Pick<InitialContents, 'topics' | 'use
   readonly notes: Readonly<Record<'configs' | 'listeners' | 'security', readonly string[]>>;
 }
 
-/** Those of `confluent-local`, which matter if only the advertised ones are replaced. */
+/** The default listeners of the image `confluent-local`, for a container that sets only the advertised ones. */
 const LOCAL_LISTENERS = {
   KAFKA_LISTENERS: 'PLAINTEXT://localhost:29092,CONTROLLER://localhost:29093,PLAINTEXT_HOST://0.0.0.0:9092',
   KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,PLAINTEXT_HOST:PLAINTEXT',

@@ -12,7 +12,7 @@ export function spellingOf<Name extends string>(
   notice: readonly [before: string, after: string] = ['Option', 'is'],
 ): Name {
   if (options.atMostOne(older, current) !== older) return current;
-  if (session.hasNotices)
+  if (session.printsDeprecations)
     session.print(
       `${notice.join(` --${older} `)} deprecated and will be removed in a future version. Use --${current} instead.`,
     );

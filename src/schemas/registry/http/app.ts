@@ -108,7 +108,7 @@ export function registryApp(
   });
   app.onError((error, context) => {
     const refusal = asRegistryError(error);
-    // Older releases have no code of its own for an incompatible schema.
+    // Before release 8, the error code for an incompatible schema is the HTTP status.
     if (refusal?.code === 40901 && (release ?? Infinity) < 8) return failure(context, 409, refusal.message);
     if (refusal !== undefined) return failure(context, refusal.code, refusal.message);
     logger.error('a request to the schema registry failed', { path: context.req.path, error });

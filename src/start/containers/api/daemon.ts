@@ -215,7 +215,7 @@ export class Daemon {
     try {
       if (forwarded !== undefined && action === 'start') this.#checkReach(forwarded, forwarded.words);
     } catch (error) {
-      // As after any failed start. `docker run --rm` waits for that.
+      // Docker removes such a container after a failed start, and `docker run --rm` waits for the removal.
       if (forwarded?.isTemporary === true) await this.#engine?.ask('DELETE', `/containers/${name}`);
       throw error;
     }

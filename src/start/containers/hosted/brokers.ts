@@ -26,9 +26,10 @@ export interface BrokersOptions extends Pick<ComposeOptions, 'startedBy' | 'evid
 
 type Planned = ReturnType<typeof readCluster>;
 
+/** What is needed to restart a broker with other advertised listeners. */
 interface Started {
   readonly service: Service;
-  /** The index of its first one in the servers of the container. */
+  /** The index in `container.servers` of the first server that this start has opened. */
   readonly firstServer: number;
   readonly notes: Notes;
 }
@@ -40,7 +41,7 @@ const OF_HOST = /^(config\.providers$|ottla\.(?!(as|strict)$))/;
 const REMOTE_STORAGE = 'remote.log.storage.system.enable=true';
 /** Apache Kafka's defaults for its own topics, which a broker that starts first must not lower. */
 const OF_CLUSTER = new Map([...clusterProperties(3)].filter(([name]) => /^(offsets|transaction|share)\./.test(name)));
-/** Modules that change `advertised.listeners` wait for these. */
+/** Testcontainers modules wait for these lines before they change `advertised.listeners`. */
 const ZOOKEEPER_LINES =
   'For tools that wait for the log of a broker with ZooKeeper: Creating new log file; Checking need to trigger auto leader balancing\n';
 const REDPANDA_STARTED =
@@ -53,7 +54,7 @@ export class Brokers {
   #completed: ComposeOptions | undefined;
   /** By their voters or their ZooKeeper. */
   readonly #clusters = new Map<string, Cluster>();
-  /** Only those with ZooKeeper. */
+  /** Only for brokers that are configured for ZooKeeper. */
   readonly #started = new WeakMap<HostedContainer['life'], Started>();
   /** The container that has had its data in a volume or a folder of the host. */
   readonly #volumes = new Map<string, HostedContainer>();

@@ -43,7 +43,7 @@ export class HostedContainer extends EventEmitter<Record<'changed' | 'idle' | 'e
   readonly createdMs = systemClock.now();
   readonly creation: Creation;
   readonly role: HostedRole;
-  /** Only the containers of this process can use it. */
+  /** Its IP address, which only the other hosted containers can reach. */
   readonly address: string;
   readonly labels: Record<string, string>;
   readonly log = new ContainerLog();
@@ -124,7 +124,7 @@ export class HostedContainer extends EventEmitter<Record<'changed' | 'idle' | 'e
       : [...this.#all].find((each) => each.service.name === linked);
   }
 
-  /** Like `at`, and also for a published port of the host. */
+  /** The container at an address, which can also be a port that it publishes on the host. */
   behind({ host, port }: Address): HostedContainer | undefined {
     const isOfHost = host.endsWith('.internal') || (this.service.networkMode === 'host' && this.at(host) === this);
     return isOfHost ? this.#all.values().find((each) => each.publishes(port)) : this.at(host);

@@ -43,7 +43,7 @@ export async function startRegistry(
   const named = `'${addresses.map(addressText).join()}'`;
   if (find() === undefined) container.log.print(`Waiting for a Kafka container at ${named}\n`);
   for (let ms = 0; find() === undefined && ms < BROKER_WAIT_MS && !container.life.signal.aborted; ms += CHECK_MS) {
-    // No request needs to wait for this.
+    // The start of the container can be answered while the registry waits.
     container.emit('idle');
     await sleep(systemClock, CHECK_MS);
   }

@@ -90,7 +90,7 @@ export class Servers {
       return started(call);
     } catch (error) {
       if (!isUserError(error)) throw error;
-      // A test that has waited in vain stops the registry.
+      // A test that times out stops a registry that still waits for Kafka, so the summary needs the reason.
       if (!container.life.signal.aborted || role === 'registry') this.#summary.refused(container, error.message);
       return { status: 1, stdout: '', stderr: errorLines(error) };
     }

@@ -19,8 +19,8 @@ final class TestNames {
     }
 
     /** For the brokers of containers, which have no object in this JVM. */
-    static synchronized void listen(Consumer<String> ofContainers) {
-        listener = ofContainers;
+    static synchronized void listen(Consumer<String> onChange) {
+        listener = onChange;
     }
 
     static synchronized void follow(Ottla broker) {
