@@ -38,7 +38,12 @@ public final class Processor {
                 producer.beginTransaction();
                 for (ConsumerRecord<String, String> record : records)
                     producer.send(new ProducerRecord<>(args[2], record.key(), "processed " + record.value()));
-                if (++attempts % 20 == 0) throw new KafkaException("aborted on purpose");
+                if (++attempts % 20 == 0) {
+                    // Without a flush, kafka-clients 4.4.0 can send EndTxn before the records, and the next transaction commits them,
+                    // on Apache Kafka too: its Sender reads hasIncomplete() before it takes the lock of nextRequest().
+                    producer.flush();
+                    throw new KafkaException("aborted on purpose");
+                }
                 producer.sendOffsetsToTransaction(records.nextOffsets(), consumer.groupMetadata());
                 producer.commitTransaction();
                 System.out.println("committed " + ++committed);
