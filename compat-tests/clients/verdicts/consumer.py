@@ -1,4 +1,4 @@
-"""Arguments: bootstrap servers, and the name of the topic and the group. All else has its default."""
+"""Arguments: bootstrap servers, and the name of the topic and the group. All else has its default, except in a crash loop."""
 
 import sys
 import threading
@@ -6,7 +6,9 @@ import threading
 from confluent_kafka import Consumer
 
 servers, name = sys.argv[1:]
-consumer = Consumer({"bootstrap.servers": servers, "group.id": name})
+# By default, poll stores a record's offset. If the timer commits it before the process has exited, the crash loop is over.
+offset_store = {"enable.auto.offset.store": False} if name.endswith("-crashing") else {}
+consumer = Consumer({"bootstrap.servers": servers, "group.id": name} | offset_store)
 consumer.subscribe([name])
 while True:
     record = consumer.poll(1)
