@@ -1,7 +1,7 @@
 /** Makes each command of a script pass through one function, and notes what the script does with its result. */
 import { programName, SHELL, WRAPPER } from '../file/calls.ts';
-import { correctStatements, correctWords } from './corrections.ts';
-import { BUILT_IN, formsOf, numbersOf, refusalOf } from './forms.ts';
+import { correctDeclarations, correctStatements, correctWords } from './corrections.ts';
+import { BUILT_IN, formsOf, numbersOf, productsOf, refusalOf } from './forms.ts';
 import { group, literal, nameOf, nodesOf, NOTHING, simple, statement, STATUS, textOf } from './syntax.ts';
 import type { Command, Group, Node, Pipeline, Script, Simple, Statement, Word } from './syntax.ts';
 
@@ -43,6 +43,8 @@ export interface Site extends Use {
   /** Of the check before a statement: why that cannot run, and the variables that it calculates with. */
   readonly refusal?: string | undefined;
   readonly numbers?: readonly string[];
+  /** Its arithmetic with a product or a power. */
+  readonly products?: readonly Node[];
 }
 
 const RUNS_OTHERS = /^(xargs|eval|source|\.|exec)$/;
@@ -71,6 +73,7 @@ export class CallSites {
     correctWords(script, file);
     this.#list(script.statements, { line: '', status: 'caller', output: false, body, loader });
     correctStatements(script);
+    correctDeclarations(script);
     return body;
   }
 
@@ -102,9 +105,9 @@ export class CallSites {
       const lines = sourceText.split(/(?<!\\)\n/).flatMap((line) => line.split('\n').map(() => line));
       const use = { ...outer, line: lines[0] ?? '' };
       const refusal = refusalOf(formsOf(current)) ?? this.#refusalOfOrder(current, others.length > 0 || use.output);
-      const numbers = numbersOf(current);
-      if (refusal !== undefined || numbers.length > 0) {
-        const id = this.#add({ ...use, name: '', text: '', hasInput: true, refusal, numbers });
+      const [numbers, products] = [numbersOf(current), productsOf(current)];
+      if (refusal !== undefined || numbers.length + products.length > 0) {
+        const id = this.#add({ ...use, name: '', text: '', hasInput: true, refusal, numbers, products });
         statements.push(statement(simple('/bin/__check', id, STATUS), NOTHING));
       }
       statements.push(current);

@@ -44,6 +44,9 @@ export const FORMS: ReadonlySet<string> = new Set(
 );
 /** just-bash calculates with doubles, which hold 15 digits, and reads a leading zero in its own way. */
 export const NUMBER = /^\s*-?(0|[1-9]\d{0,14})\s*$/;
+/** Bounds for `$(date +%s)`, and for `${#x}`, which is unknown before the statement runs. */
+const MAX_EPOCH_SECONDS = 2 ** 32;
+const USUAL_LENGTH = 2 ** 16;
 const COMPARISON = /^-(eq|ne|[lg][te])$/;
 export const HAS_SCRIPT = /^(sed|awk|jq|grep)$/;
 /** The loop that joins all lines, an address, a substitution, or an appended text. */
@@ -55,6 +58,12 @@ const HOLDERS =
 const SUBJECTS: Record<string, string> = { Arith: 'arithmetic', Cond: 'test', Redirection: 'redirection' };
 const OTHER_BUILT_IN = /^(pushd|popd|getopts|typeset|alias|builtin|enable|coproc)$/;
 const OF_BASH_ALONE = /^(BASH(?!_VERSION)\w*|FUNCNAME|PIPESTATUS|E?UID|OPTIND|_|-)$/;
+
+const QUOTED = /(?<!\\)("(\\.|[^"\\])*"|'[^']*')/g;
+/** The parser drops the backslashes of these elements, and `correctDeclarations` their indexes. */
+const LOST_IN_DECLARATION = /\b(local|declare|readonly) (?!.*-\w*A).*=\([^)]*(\\.|\[\d+\]=)/;
+const IN_DECLARATION =
+  'a backslash or index in the declaration of an array; declare it first, and assign it in the next line';
 
 const shapeOf = (text: string): string => text.replaceAll(' ', '').replace(/[\w.]+/g, 'x');
 
@@ -177,6 +186,7 @@ export function formsOf({ pipelines, sourceText = '', deferredError }: Statement
   return [
     ...nodes.flatMap(formsOfNode),
     ...(hasArray ? [ofArray] : []),
+    ...(hasArray && LOST_IN_DECLARATION.test(sourceText.replace(QUOTED, '"')) ? [IN_DECLARATION] : []),
     ...(deferredError ? [deferredError.message] : []),
   ];
 }
@@ -195,4 +205,27 @@ export function numbersOf({ pipelines }: Statement): string[] {
     ({ operation, parameter, value }) => operation ?? parameter ?? /^[a-z_]\w*$/i.exec(String(value))?.[0],
   );
   return [...terms, ...names].filter((each) => typeof each === 'string');
+}
+
+/** The operations of a statement that contain a product or a power. Only these can leave the exact range with operands of 15 digits. */
+export const productsOf = ({ pipelines }: Statement): Node[] =>
+  nodesOf(pipelines, 'Statement').filter(
+    (node) => node.type === 'ArithBinary' && nodesOf(node).some(({ operator = '' }) => operator.startsWith('*')),
+  );
+
+/** An upper bound for the absolute value of a term. @param valueOf the value of a variable */
+export function magnitudeOf(term: Node, valueOf: (name: string) => string | undefined): number {
+  const { type, operator = '', name, value, content = '' } = term;
+  const children = Object.values(term).flatMap((each) => nodesOf(each).slice(0, 1));
+  const [left = 0, right = 0, ...others] = children.map((each) => magnitudeOf(each, valueOf));
+  const ofVariable = (each: unknown): number => Math.abs(Number(valueOf(String(each)))) || 0;
+  if (type === 'ArithNumber') return Number(value);
+  if (type === 'ArithCommandSubst') return MAX_EPOCH_SECONDS;
+  if (content.startsWith('#')) return USUAL_LENGTH;
+  if (content !== '') return Math.max(...content.split(':-').map((each) => ofVariable(each) || Number(each) || 0));
+  if (name !== undefined) return ofVariable(name);
+  if (operator === '*') return left * right;
+  if (operator === '**') return left ** right;
+  if (operator === '%') return Math.min(left, right);
+  return operator === '+' || operator === '-' ? left + right : Math.max(left, right, ...others);
 }

@@ -227,6 +227,11 @@ const LISTED = scripts`
   kafka-topics @{t%%:*} @{t##*:} @{t#*.} @{t%.*} @{t/./-} @{t//[:.]/_} "@{t^^}" @{t,,} @{#t} @{t:1:2} @{t: -1} @{t:+--config "$t"} @{NONE-x} a\ b 'é€' $'a\tb'; v=t; create @{!v}
   B=(¶ "a:1" # the first¶ b.c=2 "k=v"¶); B+=(--config "$t" $LIST); kafka-topics "@{B[@]}" @{#B[@]} "@{B[*]}" "@{B[@]:1:2}" @{!B[@]}; C=(); kafka-topics "@{C[@]:-}" @{B[@]+"@{B[@]}"} "@{B[@]:+"@{B[@]}"}"; set -u; kafka-topics a @{C[@]+"@{C[@]}"}
   f() { local -a own=(--topic "$1" 'a b' "k=$t"); own+=("@{@:2}"); kafka-topics "@{own[@]}"; }; f "u v" w "x y"; readonly -a R=(a "b c"); declare -a D=("$t"); declare -r c=1; kafka-topics "@{R[@]}" $D $c
+  f() { local y="$1" z=$(echo "$1") w='(a b)' v; local -r r=$1; declare d="$1"; kafka-topics "$y" "$z" "$w" "$v" "$r" "$d"; }; f '(a|b)'; readonly R="(x y)" S=$t; kafka-topics "$R" $S $y $r $d
+  f() { local a=("$1" 'x\.y' "p\\q" "" b) e=() s=$LIST; declare -a b=("$1"); kafka-topics "@{a[@]}" @{#e[@]} "$s" "@{b[@]}"; }; set -u; f 'a\.b\\c'; readonly -a R=('\d' topics/*); kafka-topics "@{R[@]}"
+  f() { local a=(¶ x "y)" # one¶ --k=v \¶ z¶) q=a\ b r=$1$1 s= u=*; kafka-topics "@{a[@]}" "$q" "$r" "$s" "$u"; }; f "(a b)"
+  set -e; f() { false || local status=$? t="$t!" old=$t x=$(false); create $? $status; kafka-topics "$t" $old; [ $1 = 0 ] || f 0; local -r n=$1; create $n; }; f 1; n=4; create $t $n
+  kafka-topics $((1024 ** 5 / 3)) $(($(date +%s) * 1000 / 1000 > 0)) $((@{NONE:-7} * 86400000 * 365 % 1000)) $((-n * 2 ** 52))
   declare -A m=([a.b]=1 ["c-d"]="k=v,l=$n"); m[e]=3; for k in a.b c-d e; do create $k "@{m[$k]}@{m["$k"]}"; done; echo "@{!m[@]}"; create @{#m[@]}
   while read -r name count; do [[ -z "$name" || $name == \#* ]] && continue; create $name $count; done < topics.txt
   set -e; while read -r t rest; do [ "$t" = orders ] && create $t; done < topics.txt; create last
@@ -351,6 +356,10 @@ test.each([
   ),
   '((n = 1024 ** 6)) 2>/dev/null; kafka-topics $n',
   'kafka-topics $(($(nproc) * 2))',
+  ...['a * a % 1000', '$a * ${a} / 7', '2 ** 62 / 3 % 10', '2 ** 53 + 1', '-(a * 10 + 1) % 2', '${b:-99} * a > 1'].map(
+    (term) => `a=999999999999999; kafka-topics $((${term}))`,
+  ),
+  'f() { kafka-topics $(($1 * $1 % 10)); }; f 999999999',
   'let n=2**60+1; kafka-topics $n',
   'n=9223372036854775807; let n=n-1; kafka-topics $n',
   ...[
@@ -392,6 +401,8 @@ test.each(scripts`
   A+=(a¶ k+=v)
   local own=("$@")
   declare -a own=($LIST)
+  declare -a own=(a\ b)
+  declare -a own=([2]=a)
   declare -i count=2*3
   export -f create
   read -n 1 first <<< "$LIST"

@@ -20,6 +20,10 @@ export const literal = (value: string | number): Word => ({
   type: 'Word',
   parts: [{ type: 'Literal', value: `${value}` }],
 });
+export const variable = (parameter: string): Word => ({
+  type: 'Word',
+  parts: [{ type: 'DoubleQuoted', parts: [{ type: 'ParameterExpansion', parameter, operation: null }] }],
+});
 export const simple = (name: string, ...args: Word[]): Simple => ({
   type: 'SimpleCommand',
   name: literal(name),
