@@ -105,5 +105,5 @@ function skipTagged(reader: Reader): void {
   }
 }
 
-/** The API key of a request without its size, or -1 if the frame is too short for one. */
+/** The API key of a request frame that has no size prefix, or -1 if the frame is too short. */
 export const apiKeyOf = (frame: Buffer): number => (frame.length < 2 ? -1 : frame.readInt16BE(0));

@@ -6,7 +6,7 @@ import threading
 from confluent_kafka import Consumer
 
 servers, name = sys.argv[1:]
-# By default, poll stores a record's offset. If the timer commits it before the process has exited, the crash loop is over.
+# By default, poll stores a record's offset. An auto commit before the process exits would skip the record, and end the crash loop.
 offset_store = {"enable.auto.offset.store": False} if name.endswith("-crashing") else {}
 consumer = Consumer({"bootstrap.servers": servers, "group.id": name} | offset_store)
 consumer.subscribe([name])

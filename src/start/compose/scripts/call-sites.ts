@@ -1,7 +1,9 @@
 /** Makes each command of a script pass through one function, and notes what the script does with its result. */
 import { programName, SHELL, WRAPPER } from '../file/calls.ts';
-import { correctDeclarations, correctStatements, correctWords } from './corrections.ts';
-import { BUILT_IN, formsOf, numbersOf, productsOf, refusalOf } from './forms.ts';
+import { arithmeticOf, type Arithmetic } from './arithmetic.ts';
+import { correctStatements, correctWords } from './corrections.ts';
+import { correctDeclarations } from './declarations.ts';
+import { BUILT_IN, formsOf, refusalOf } from './forms.ts';
 import { group, literal, nameOf, nodesOf, NOTHING, simple, statement, STATUS, textOf } from './syntax.ts';
 import type { Command, Group, Node, Pipeline, Script, Simple, Statement, Word } from './syntax.ts';
 
@@ -40,11 +42,9 @@ export interface Site extends Use {
   readonly hasInput?: boolean;
   /** Of `source` and `eval`: the command that gets the statements. */
   readonly loaded?: Group;
-  /** Of the check before a statement: why that cannot run, and the variables that it calculates with. */
+  /** Of the check before a statement: why that cannot run, and what it calculates. */
   readonly refusal?: string | undefined;
-  readonly numbers?: readonly string[];
-  /** Its arithmetic with a product or a power. */
-  readonly products?: readonly Node[];
+  readonly arithmetic?: Arithmetic | undefined;
 }
 
 const RUNS_OTHERS = /^(xargs|eval|source|\.|exec)$/;
@@ -105,9 +105,9 @@ export class CallSites {
       const lines = sourceText.split(/(?<!\\)\n/).flatMap((line) => line.split('\n').map(() => line));
       const use = { ...outer, line: lines[0] ?? '' };
       const refusal = refusalOf(formsOf(current)) ?? this.#refusalOfOrder(current, others.length > 0 || use.output);
-      const [numbers, products] = [numbersOf(current), productsOf(current)];
-      if (refusal !== undefined || numbers.length + products.length > 0) {
-        const id = this.#add({ ...use, name: '', text: '', hasInput: true, refusal, numbers, products });
+      const arithmetic = arithmeticOf(current);
+      if (refusal !== undefined || arithmetic !== undefined) {
+        const id = this.#add({ ...use, name: '', text: '', hasInput: true, refusal, arithmetic });
         statements.push(statement(simple('/bin/__check', id, STATUS), NOTHING));
       }
       statements.push(current);

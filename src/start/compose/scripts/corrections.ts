@@ -1,9 +1,6 @@
 /** The forms that many init scripts have and just-bash gets wrong. Any other such form is refused instead. */
-import { alone, group, literal, nameOf, nodesOf, NOTHING, simple } from './syntax.ts';
-import { statement, STATUS, subshell, textOf, variable } from './syntax.ts';
-import type { Pipeline, Script, Simple, Statement, Word } from './syntax.ts';
-
-type Assignment = Simple['assignments'][number];
+import { alone, group, nameOf, nodesOf, NOTHING, simple, statement, STATUS, subshell, textOf } from './syntax.ts';
+import type { Pipeline, Script, Statement, Word } from './syntax.ts';
 
 /** Gives words another spelling. @param file the value of BASH_SOURCE, which just-bash lacks */
 export function correctWords(script: Script, file: string): void {
@@ -20,58 +17,6 @@ export function correctWords(script: Script, file: string): void {
           .slice(1)
       : [];
     if (operation?.type === 'UseAlternative' && textOf(inner as Word) === text) Object.assign(node, inner);
-  }
-}
-
-const assignment = (name: string, value: Word | Word[]): Assignment => ({
-  ...{ type: 'Assignment', name, append: false },
-  ...(Array.isArray(value) ? { value: null, array: value } : { value, array: null }),
-});
-const assigning = (assignments: Assignment[]): Simple => ({ ...NOTHING, name: null, assignments });
-
-/** The name and the value or elements of an argument of `local`. The parser has joined elements with single spaces. */
-function declaredBy({ parts: [first, ...rest] }: Word): readonly [name: string, value: Word | Word[]] | undefined {
-  const [, name, start = ''] = (first?.type === 'Literal' && /^(\w+)=(.*)/s.exec(first.value)) || [];
-  if (name === undefined) return undefined;
-  if (!start.startsWith('(')) return [name, { type: 'Word', parts: [...literal(start).parts, ...rest] }];
-  const elements: Word[] = [{ type: 'Word', parts: [] }];
-  for (const part of [...literal(start.slice(1)).parts, ...rest]) {
-    if (part.type !== 'Literal') elements.at(-1)?.parts.push(part);
-    else
-      for (const [text] of part.value.matchAll(/ |[^ )]+/g))
-        if (text === ' ') elements.push({ type: 'Word', parts: [] });
-        else elements.at(-1)?.parts.push(...literal(text).parts);
-  }
-  return [name, elements.filter(({ parts }) => parts.length > 0)];
-}
-
-/**
- * just-bash parses the expanded values of a declaration again: `(a|b)` becomes an array, and elements lose their backslashes.
- * Assignments keep them, so the values are expanded first, as in bash, and assigned after the declaration.
- */
-export function correctDeclarations(script: Script): void {
-  for (const node of nodesOf(script).filter((each) => /^(local|declare|readonly)$/.test(nameOf(each)))) {
-    const { args, redirections } = node as Simple;
-    const flags = args.map(textOf).filter((text) => text.startsWith('-'));
-    const declared = args.map(declaredBy);
-    const values = declared.filter((each) => each !== undefined);
-    // With these flags, bash parses a value too.
-    const isParsed = /A/.test(flags.join()) || (/a/.test(flags.join()) && values.some(([, each]) => 'type' in each));
-    if (values.length === 0 || isParsed) continue;
-    const names = args.flatMap((word, at) => (textOf(word).startsWith('-') ? [] : (declared[at]?.[0] ?? word)));
-    const words = names.map((each) => (typeof each === 'string' ? literal(each) : each));
-    const copies = values.map(([name, value], at) =>
-      assignment(name, 'type' in value ? variable(`__value${at}`) : [variable(`__value${at}[@]`)]),
-    );
-    const isReadonly = nameOf(node) === 'readonly';
-    const body = [
-      // A declaration hides the status of its substitutions from `set -e`.
-      statement(assigning(values.map(([, value], at) => assignment(`__value${at}`, value))), NOTHING),
-      ...(isReadonly ? [] : [statement(simple(nameOf(node), ...words))]),
-      statement(assigning(copies)),
-      statement(isReadonly || /r/.test(flags.join()) ? simple(nameOf(node), literal('-r'), ...words) : NOTHING),
-    ];
-    Object.assign(node, group(...body), { redirections });
   }
 }
 

@@ -1,6 +1,7 @@
 /** The forms of bash and its tools that Ottla runs. interpreter.slow.test.ts compares each of them with bash. */
 import { parseArgs } from 'node:util';
-import { nameOf, nodesOf, textOf, type Node, type Simple, type Statement } from './syntax.ts';
+import { COMPARISON, NUMBER } from './arithmetic.ts';
+import { isDeclaration, nameOf, nodesOf, textOf, type Node, type Simple, type Statement } from './syntax.ts';
 
 /** Each line has a subject and its variants. `x` stands for a name or number, and a flag with `=` takes a value. */
 const SYNTAX = `
@@ -42,12 +43,6 @@ export const UTILITIES = subjectsOf(OF_UTILITIES);
 export const FORMS: ReadonlySet<string> = new Set(
   rowsOf(SYNTAX + OF_SHELL + OF_UTILITIES).flatMap(([subject = '', ...all]) => all.map((each) => `${subject} ${each}`)),
 );
-/** just-bash calculates with doubles, which hold 15 digits, and reads a leading zero in its own way. */
-export const NUMBER = /^\s*-?(0|[1-9]\d{0,14})\s*$/;
-/** Bounds for `$(date +%s)`, and for `${#x}`, which is unknown before the statement runs. */
-const MAX_EPOCH_SECONDS = 2 ** 32;
-const USUAL_LENGTH = 2 ** 16;
-const COMPARISON = /^-(eq|ne|[lg][te])$/;
 export const HAS_SCRIPT = /^(sed|awk|jq|grep)$/;
 /** The loop that joins all lines, an address, a substitution, or an appended text. */
 export const SED_COMMAND =
@@ -60,9 +55,9 @@ const OTHER_BUILT_IN = /^(pushd|popd|getopts|typeset|alias|builtin|enable|coproc
 const OF_BASH_ALONE = /^(BASH(?!_VERSION)\w*|FUNCNAME|PIPESTATUS|E?UID|OPTIND|_|-)$/;
 
 const QUOTED = /(?<!\\)("(\\.|[^"\\])*"|'[^']*')/g;
-/** The parser drops the backslashes of these elements, and `correctDeclarations` their indexes. */
+/** An element with a backslash, which the parser drops, or with an index, which `correctDeclarations` cannot keep. */
 const LOST_IN_DECLARATION = /\b(local|declare|readonly) (?!.*-\w*A).*=\([^)]*(\\.|\[\d+\]=)/;
-const IN_DECLARATION =
+const LOST_IN_DECLARATION_FORM =
   'a backslash or index in the declaration of an array; declare it first, and assign it in the next line';
 
 const shapeOf = (text: string): string => text.replaceAll(' ', '').replace(/[\w.]+/g, 'x');
@@ -179,53 +174,14 @@ function formsOfNode(node: Node): string[] {
 /** The forms of a statement, without those of the statements in it. */
 export function formsOf({ pipelines, sourceText = '', deferredError }: Statement): string[] {
   const nodes = nodesOf(pipelines, 'Statement');
-  const hasArray = nodes.some((each) => Array.isArray(each.array) || /^(local|declare|readonly)$/.test(nameOf(each)));
+  const hasArray = nodes.some((each) => Array.isArray(each.array) || isDeclaration(each));
   const bare = sourceText.replace(/"(\\.|[^"\\])*"|'[^']*'|\\.|\$\([^()]*\)|\s#.*$/gm, '"');
   // The parser drops such an element, so only the text shows it.
   const ofArray = /=\(([^)]*\s)?\w+\+?=/.test(bare) ? 'name=value in an array, without quotes' : 'syntax array';
   return [
     ...nodes.flatMap(formsOfNode),
     ...(hasArray ? [ofArray] : []),
-    ...(hasArray && LOST_IN_DECLARATION.test(sourceText.replace(QUOTED, '"')) ? [IN_DECLARATION] : []),
+    ...(hasArray && LOST_IN_DECLARATION.test(sourceText.replace(QUOTED, '"')) ? [LOST_IN_DECLARATION_FORM] : []),
     ...(deferredError ? [deferredError.message] : []),
   ];
-}
-
-/** The variables that a statement calculates with. Their values are checked when it runs. */
-export function numbersOf({ pipelines }: Statement): string[] {
-  const nodes = nodesOf(pipelines, 'Statement');
-  const compared = nodesOf(
-    nodes.filter(({ operator = '' }) => COMPARISON.test(operator)),
-    'Statement',
-  );
-  const terms = nodes
-    .filter(({ type }) => type.startsWith('Arith'))
-    .map(({ name, content }) => name ?? content?.split(':')[0]);
-  const names = compared.map(
-    ({ operation, parameter, value }) => operation ?? parameter ?? /^[a-z_]\w*$/i.exec(String(value))?.[0],
-  );
-  return [...terms, ...names].filter((each) => typeof each === 'string');
-}
-
-/** The operations of a statement that contain a product or a power. Only these can leave the exact range with operands of 15 digits. */
-export const productsOf = ({ pipelines }: Statement): Node[] =>
-  nodesOf(pipelines, 'Statement').filter(
-    (node) => node.type === 'ArithBinary' && nodesOf(node).some(({ operator = '' }) => operator.startsWith('*')),
-  );
-
-/** An upper bound for the absolute value of a term. @param valueOf the value of a variable */
-export function magnitudeOf(term: Node, valueOf: (name: string) => string | undefined): number {
-  const { type, operator = '', name, value, content = '' } = term;
-  const children = Object.values(term).flatMap((each) => nodesOf(each).slice(0, 1));
-  const [left = 0, right = 0, ...others] = children.map((each) => magnitudeOf(each, valueOf));
-  const ofVariable = (each: unknown): number => Math.abs(Number(valueOf(String(each)))) || 0;
-  if (type === 'ArithNumber') return Number(value);
-  if (type === 'ArithCommandSubst') return MAX_EPOCH_SECONDS;
-  if (content.startsWith('#')) return USUAL_LENGTH;
-  if (content !== '') return Math.max(...content.split(':-').map((each) => ofVariable(each) || Number(each) || 0));
-  if (name !== undefined) return ofVariable(name);
-  if (operator === '*') return left * right;
-  if (operator === '**') return left ** right;
-  if (operator === '%') return Math.min(left, right);
-  return operator === '+' || operator === '-' ? left + right : Math.max(left, right, ...others);
 }

@@ -10,10 +10,11 @@ import {
 } from 'just-bash/browser';
 import { shellWord } from '../../../base/index.ts';
 import { workingFolderOf, type Service } from '../file/service.ts';
+import { isExact } from './arithmetic.ts';
 import { CallSites, type Site } from './call-sites.ts';
 import { programName, SHELL, UNKNOWN, WRAPPER, type Live, type Outcome, type Programs } from '../file/calls.ts';
 import { containerFiles } from './container-files.ts';
-import { BUILT_IN, formsOfCall, magnitudeOf, NUMBER, refusalOf, UTILITIES } from './forms.ts';
+import { BUILT_IN, formsOfCall, refusalOf, UTILITIES } from './forms.ts';
 import type { Script } from './syntax.ts';
 import { readsInput, runUtility, xargsCommands } from './utilities.ts';
 
@@ -381,12 +382,9 @@ class Container {
       ),
       __check: ([id, status], context) => {
         enter(context, id);
-        const { line = '', refusal, numbers = [], products = [] } = this.#stack.at(-1) ?? {};
-        const valueOf = (name: string): string | undefined => context.env.get(name);
-        const areNumbers =
-          numbers.every((name) => NUMBER.test(valueOf(name) || '0')) &&
-          products.every((term) => magnitudeOf(term, valueOf) <= Number.MAX_SAFE_INTEGER);
-        const reason = refusal ?? (areNumbers ? undefined : TOO_LARGE);
+        const { line = '', refusal, arithmetic } = this.#stack.at(-1) ?? {};
+        const reason =
+          refusal ?? (arithmetic === undefined || isExact(arithmetic, context.env) ? undefined : TOO_LARGE);
         if (refusal !== undefined) this.#doubt ??= { line, reason: refusal };
         if (reason !== undefined) this.#unknown('file', reason);
         return { ...SUCCESS, exitCode: Number(status) };

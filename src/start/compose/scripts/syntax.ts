@@ -20,10 +20,6 @@ export const literal = (value: string | number): Word => ({
   type: 'Word',
   parts: [{ type: 'Literal', value: `${value}` }],
 });
-export const variable = (parameter: string): Word => ({
-  type: 'Word',
-  parts: [{ type: 'DoubleQuoted', parts: [{ type: 'ParameterExpansion', parameter, operation: null }] }],
-});
 export const simple = (name: string, ...args: Word[]): Simple => ({
   type: 'SimpleCommand',
   name: literal(name),
@@ -55,6 +51,8 @@ export const textOf = ({ parts }: Pick<Word, 'parts'>): string =>
 
 export const nameOf = (node: Node | undefined): string =>
   node?.type === 'SimpleCommand' && node.name !== null ? textOf(node.name as Word) : '';
+
+export const isDeclaration = (node: Node): boolean => /^(local|declare|readonly)$/.test(nameOf(node));
 
 /** The nodes of a tree, outer ones first. @param leaf the type of the nodes that are not looked into */
 export function nodesOf(tree: unknown, leaf?: string): Node[] {
