@@ -232,6 +232,7 @@ const LISTED = scripts`
   f() { local a=(¶ x "y)" # one¶ --k=v \¶ z¶) q=a\ b r=$1$1 s= u=*; kafka-topics "@{a[@]}" "$q" "$r" "$s" "$u"; }; f "(a b)"
   set -e; f() { false || local status=$? t="$t!" old=$t x=$(false); create $? $status; kafka-topics "$t" $old; [ $1 = 0 ] || f 0; local -r n=$1; create $n; }; f 1; n=4; create $t $n
   kafka-topics $((1024 ** 5 / 3)) $(($(date +%s) * 1000 / 1000 > 0)) $((@{NONE:-7} * 86400000 * 365 % 1000)) $((-n * 2 ** 52))
+  ms=1799500000123; start=1799500000000; z=0; kafka-topics $((ms / 86400000 * 86400000)) $(((ms - start) * 1000000)) $(((-start + ms) * 1000000)) $(($(date +%s) / 86400 * 86400 * 1000 > 0)) $((z > 0 ? ms * 100 / z : 0))
   declare -A m=([a.b]=1 ["c-d"]="k=v,l=$n"); m[e]=3; for k in a.b c-d e; do create $k "@{m[$k]}@{m["$k"]}"; done; echo "@{!m[@]}"; create @{#m[@]}
   while read -r name count; do [[ -z "$name" || $name == \#* ]] && continue; create $name $count; done < topics.txt
   set -e; while read -r t rest; do [ "$t" = orders ] && create $t; done < topics.txt; create last
@@ -359,6 +360,8 @@ test.each([
   ...['a * a % 1000', '$a * ${a} / 7', '2 ** 62 / 3 % 10', '2 ** 53 + 1', '-(a * 10 + 1) % 2', '${b:-99} * a > 1'].map(
     (term) => `a=999999999999999; kafka-topics $((${term}))`,
   ),
+  'seed=2000000011; ((seed = (seed * 1103515245 + 12345) % 2147483648)); kafka-topics $seed',
+  'a=999999999999999; kafka-topics $((7 / (a * a) + 1))',
   'f() { kafka-topics $(($1 * $1 % 10)); }; f 999999999',
   'let n=2**60+1; kafka-topics $n',
   'n=9223372036854775807; let n=n-1; kafka-topics $n',
