@@ -23,6 +23,8 @@ const recordsPerProduce = 3000;
 /** Records that each group reads before MirrorMaker starts. */
 const consumedRecords = 1000;
 const topicConfigs = { 'retention.ms': '7200000', 'cleanup.policy': 'compact,delete', 'max.message.bytes': '900000' };
+/** Passing runs log these many times, so they would hide the cause of a failure. */
+const REPEATED_WARNING = /NetworkClient|Unable to sync offsets/;
 const tally = new Tally('mirror-maker');
 
 const topicOf = (alias: Alias): string => `orders-of-${alias}`;
@@ -184,7 +186,7 @@ async function testMirroring(brokers: Record<Alias, Broker>): Promise<void> {
     startMirrorMaker(brokers.left, brokers.right, syncsAcls, (line) => log.push(line));
   let program = await start(false);
   const withLogLines = (error: unknown): Error => {
-    const errors = log.filter((line) => /ERROR|WARN/.test(line) && !line.includes('NetworkClient')).slice(-8);
+    const errors = log.filter((line) => /ERROR|WARN/.test(line) && !REPEATED_WARNING.test(line)).slice(-8);
     return new Error(`${String(error)}: ${errors.join(' | ').slice(0, 3000)}`, { cause: error });
   };
   const check = (title: string, work: () => Promise<void> | void): Promise<boolean> =>
