@@ -39,8 +39,7 @@ public final class Processor {
                 for (ConsumerRecord<String, String> record : records)
                     producer.send(new ProducerRecord<>(args[2], record.key(), "processed " + record.value()));
                 if (++attempts % 20 == 0) {
-                    // Without a flush, kafka-clients 4.4.0 can send EndTxn before the records, and the next transaction commits them,
-                    // on Apache Kafka too: its Sender reads hasIncomplete() before it takes the lock of nextRequest().
+                    // Without a flush, the next transaction can commit these records, with either broker (docs/reference/clients.md).
                     producer.flush();
                     throw new KafkaException("aborted on purpose");
                 }
