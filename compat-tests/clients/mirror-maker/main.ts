@@ -153,19 +153,24 @@ async function startMirrorMaker(
   return program;
 }
 
-/** Waits until the copied topics of both brokers have `count` records. They must equal the original records. */
+/** Both brokers must have `count` different records. Waits for their copies, which must equal them. */
 async function checkCopies(brokers: Record<Alias, Broker>, count: number, limitMs: number): Promise<void> {
   for (const alias of aliases) {
     const [from, to] = [brokers[alias], brokers[otherAlias(alias)]];
     const copy = `${alias}.${topicOf(alias)}`;
+    const originals = (await readTopic(from.address, topicOf(alias))).map(asText);
+    // kafkajs is not idempotent, so a retry after a kill can store records twice.
+    assert.equal(new Set(originals).size, count, `the records of ${alias}`);
     let read: string[] = [];
     await until(
-      async () => (read = (await readTopic(to.address, copy)).map(asText)).length >= count,
-      `${count} records are copied from ${alias}`,
+      async () => (read = (await readTopic(to.address, copy)).map(asText)).length >= originals.length,
+      `${originals.length} records are copied from ${alias}`,
       limitMs,
       PAUSE_MS,
-    );
-    const originals = (await readTopic(from.address, topicOf(alias))).map(asText);
+    ).catch(async (error: unknown) => {
+      const stored = await readTopic(to.address, copy, 'read_uncommitted');
+      throw new Error(`${String(error)}; ${read.length} are committed, ${stored.length} stored`, { cause: error });
+    });
     assert.deepEqual(read.sort(), originals.sort());
   }
 }
