@@ -1,5 +1,9 @@
+import { join } from 'node:path';
 import { until as waitUntil } from '../../test/support/until.ts';
 import kafkajs, { type Admin, type ITopicConfig } from 'kafkajs';
+
+/** The source of the class `Topics`, with which Java programs create topics. */
+export const TOPICS_JAVA = join(import.meta.dirname, 'Topics.java');
 
 /** A connected admin client, and the address of its broker. */
 export interface AdminConnection {

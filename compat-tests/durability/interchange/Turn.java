@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -157,18 +156,8 @@ public final class Turn {
         if (turn > 1) admin.deleteRecords(Map.of(new TopicPartition("shared", 0), RecordsToDelete.beforeOffset(10L * turn))).all().get();
     }
 
-    /** Creates a topic and waits until its leaders respond, because Apache Kafka's broker learns of it after the response. */
     private void create(String topic, Map<String, String> configs) throws Exception {
-        admin.createTopics(List.of(new NewTopic(topic, 3, (short) 1).configs(configs))).all().get();
-        for (long end = System.nanoTime() + LIMIT.toNanos(); System.nanoTime() < end; Thread.sleep(20)) {
-            try {
-                admin.listOffsets(Map.of(new TopicPartition(topic, 2), OffsetSpec.latest())).all().get();
-                return;
-            } catch (ExecutionException notYet) {
-                continue;
-            }
-        }
-        throw new IllegalStateException(topic + " has no leaders");
+        Topics.create(admin, new NewTopic(topic, 3, (short) 1).configs(configs));
     }
 
     private void set(ConfigResource resource, String name, String value) throws Exception {

@@ -10,6 +10,7 @@ import { promisify } from 'node:util';
 import { Broker, reference, type BrokerKind } from '../../support/brokers.ts';
 import { Tally } from '../../support/tally.ts';
 import { compiledJava } from '../../support/toolchain.ts';
+import { TOPICS_JAVA } from '../../support/topics.ts';
 
 const run = promisify(execFile);
 const tally = new Tally('interchange');
@@ -43,7 +44,7 @@ interface Turn {
 
 /** Runs Turn.java. */
 async function runTurn(broker: Broker, number: number): Promise<Turn> {
-  const classPath = await compiledJava([join(import.meta.dirname, 'Turn.java')]);
+  const classPath = await compiledJava([join(import.meta.dirname, 'Turn.java'), TOPICS_JAVA]);
   // The client logs to stdout, also errors that Turn.java retries.
   const options = ['-Xmx512m', '-XX:+UseSerialGC', '-Dlog4j2.level=OFF'];
   const args = [...options, '-cp', classPath, 'Turn', broker.address, String(number)];

@@ -33,11 +33,11 @@ public class Storage {
   static void produce(Map<String, Object> config) throws Exception {
     try (Admin admin = Admin.create(config)) {
       Map<String, String> small = Map.of("segment.bytes", "1048576", "index.interval.bytes", "1000");
-      admin.createTopics(List.of(
+      Topics.create(admin,
           new NewTopic("plain", 1, (short) 1).configs(small),
           new NewTopic("packed", 1, (short) 1),
           new NewTopic("transactions", 1, (short) 1),
-          new NewTopic("empty", 1, (short) 1))).all().get();
+          new NewTopic("empty", 1, (short) 1));
     }
     config.put("key.serializer", STRINGS + "Serializer");
     config.put("value.serializer", STRINGS + "Serializer");

@@ -19,6 +19,7 @@ import { legacyBytes } from '../../../src/wire/records/build-legacy.ts';
 import { Broker, reference } from '../../support/brokers.ts';
 import { Tally } from '../../support/tally.ts';
 import { compiledJava } from '../../support/toolchain.ts';
+import { TOPICS_JAVA } from '../../support/topics.ts';
 
 const run = promisify(execFile);
 const MAX_OUTPUT = { maxBuffer: 256 * 1024 * 1024 };
@@ -188,7 +189,7 @@ async function testDumpTool(tally: Tally): Promise<void> {
 }
 
 async function testSharedFolder(tally: Tally): Promise<void> {
-  const classPath = await compiledJava([join(import.meta.dirname, 'Storage.java')]);
+  const classPath = await compiledJava([join(import.meta.dirname, 'Storage.java'), TOPICS_JAVA]);
   const java = async (mode: string, broker: Broker): Promise<string[]> => {
     const { stdout } = await run('java', ['-Xmx256m', '-cp', classPath, 'Storage', mode, broker.address], MAX_OUTPUT);
     return stdout.split('\n').filter((line) => line.includes('@'));

@@ -42,7 +42,7 @@ public class Migration {
     Map<String, String> special = isOld
         ? Map.of("message.format.version", "0.10.2")
         : Map.of("remote.storage.enable", "true", "local.retention.ms", "1", "segment.ms", "100");
-    admin.createTopics(List.of(
+    Topics.create(admin,
         new NewTopic("codecs", 3, replicas),
         new NewTopic("payments", 1, replicas),
         new NewTopic("words", 2, replicas),
@@ -50,8 +50,7 @@ public class Migration {
         new NewTopic("orders", 1, replicas),
         new NewTopic("segments", 1, replicas).configs(Map.of("segment.ms", "150000")),
         new NewTopic("special", 1, replicas).configs(special),
-        new NewTopic("table", 1, replicas).configs(Map.of("cleanup.policy", "compact", "segment.ms", "500", "min.cleanable.dirty.ratio", "0.01"))))
-        .all().get();
+        new NewTopic("table", 1, replicas).configs(Map.of("cleanup.policy", "compact", "segment.ms", "500", "min.cleanable.dirty.ratio", "0.01")));
     List<KafkaProducer<String, String>> producers = new ArrayList<>();
     for (String codec : CODECS) producers.add(producer(source, Map.of("compression.type", codec)));
     Random random = new Random(1);

@@ -10,6 +10,7 @@ import { javaCommand, Program } from '../../support/program.ts';
 import { readTopic } from '../../support/read-committed.ts';
 import { Tally } from '../../support/tally.ts';
 import { compiledJava } from '../../support/toolchain.ts';
+import { TOPICS_JAVA } from '../../support/topics.ts';
 import { readOrders, writeOrders } from './avro.ts';
 import { currentKafka, zookeeperKafka, type Source } from './sources.ts';
 import { moveIntoVoters } from './voters.ts';
@@ -22,7 +23,7 @@ const brokers = values.long ? 3 : 1;
 const tally = new Tally('clone');
 const home = mkdtempSync(join(tmpdir(), 'ottla-clone-'));
 process.on('exit', () => rmSync(home, { recursive: true, force: true, maxRetries: 5 }));
-const classPath = await compiledJava([join(import.meta.dirname, 'Migration.java')]);
+const classPath = await compiledJava([join(import.meta.dirname, 'Migration.java'), TOPICS_JAVA]);
 
 /** Those that a failed step can leave running. */
 const programs: Program[] = [];
