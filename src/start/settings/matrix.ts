@@ -33,7 +33,7 @@ export function axisProblem(axis: string, values: readonly string[]): string | u
   if (OF_NODES.includes(axis)) return `${axis} is no axis, because each cell has new nodes`;
   if (definitionOf(axis) === undefined && axis !== imitationConfigs.strict) {
     const [similar] = similarNames(axis, [...CHOICES.keys(), imitationConfigs.strict, ...brokerConfigs.keys()]);
-    return `${axis} is no axis: there are as, brokers, sign-in and the broker configs${similar === undefined ? '' : `, such as ${similar}`}`;
+    return `${axis} is no axis: there are as, brokers, sign-in and the broker configs${similar === undefined ? '' : `; a similar name is ${similar}`}`;
   }
   return values.flatMap((value) => valueProblems(new Map([[axis, value]])))[0]?.message;
 }
