@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { refuseRepeatedFlags } from './session/repeated-flags.ts';
 import { withHint } from './usage-hints.ts';
 
 const MISUSED = 2;
@@ -11,5 +12,7 @@ export function configureUsageErrors(command: Command): void {
     },
   });
   command.exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : MISUSED));
+  // `start` allows more, and so checks its flags itself.
+  if (command.name() !== 'start') refuseRepeatedFlags(command);
   for (const each of command.commands) configureUsageErrors(each);
 }

@@ -92,7 +92,8 @@ async function database(): Promise<{ url: string; flags: string[] }> {
 async function hunt(app: string, flags: readonly string[], orders = ORDERS): Promise<[number, string]> {
   const { url, flags: ofResults } = await database();
   const input = `orders=${saved('orders.txt', orders.join('\n'))}`;
-  const words = ['--app', app, '--input', input, '--wait', '1s', '--runs', '1', ...ofResults, ...flags];
+  const results = flags.includes('--results') ? [] : ofResults;
+  const words = ['--app', app, '--input', input, '--wait', '1s', '--runs', '1', ...results, ...flags];
   return runHunt([...words, '--save', saved('found.json', '')], { STOCK_URL: url });
 }
 

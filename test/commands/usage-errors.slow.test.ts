@@ -23,6 +23,11 @@ test.each([
   ['health', 'ottla cluster health'],
   ['ps', 'ottla status'],
   ['stop -v', 'Use --wipe'],
+  ['topics -b localhost:1 -b localhost:2', '--bootstrap-server is given twice; separate the brokers'],
+  ['topics delete orders --profile test --profile live', '--profile is given twice'],
+  ['consume orders --filter a --filter b', '--filter is given twice; join the searches'],
+  ['consume orders --columns $.a --columns $.b', '--columns is given twice'],
+  ['clone -b localhost:1 --voters 1,2,3 --voters 4,5,6', '--voters is given twice'],
 ])('ottla %s says: %s', async (line, advice) => {
   const run = ottla(line.split(' '));
   expect([await run.ended, run.output()]).toEqual([2, expect.stringContaining(advice)]);

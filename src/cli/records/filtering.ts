@@ -10,8 +10,7 @@ import type { ConsumeOptions } from './reading.ts';
 /** Makes the errors of a parser those of a flag. */
 export const asFlag =
   <T>(parse: (text: string) => T) =>
-  (text: string, before: T | undefined): T => {
-    if (before !== undefined) throw new InvalidArgumentError('Give this flag only once.');
+  (text: string): T => {
     try {
       return parse(text);
     } catch (error) {

@@ -2,7 +2,6 @@ import { Command, Option } from 'commander';
 import { allowOption, checkKinds } from './finding-options.ts';
 import { groupFlags } from './help-groups.ts';
 import { matrixOfRun, matrixOptions } from './matrix-options.ts';
-import { refuseRepeatedFlags } from './repeated-flags.ts';
 import { runAsAsked } from './runs.ts';
 import { startCommand, startOf } from './start-command.ts';
 import { repeatOption } from './turbulence-options.ts';
@@ -61,7 +60,7 @@ export function runCommand(): Command {
     .addOption(new Option('--finding-kinds-file <file>', 'for the runs of --repeat').hideHelp())
     .addOption(repeatOption());
   for (const option of matrixOptions()) command.addOption(option);
-  return refuseRepeatedFlags(command).action(async (words: string[]) => {
+  return command.action(async (words: string[]) => {
     // Otherwise a flag such as --secure could take the program as its value.
     if (process.argv.at(-words.length - 1) !== '--')
       command.error(

@@ -19,11 +19,11 @@ import {
 import { PROJECT_FILE } from '../../start/project/index.ts';
 import { exitWith, isUserError, LOG_FORMATS } from '../../start/process/index.ts';
 import { loadContents, readContents, warnOfDifferences } from '../../operations/contents/index.ts';
+import { isAxis, refuseRepeatedFlags } from '../session/repeated-flags.ts';
 import { consoleOptions, parsePort } from './console-options.ts';
 import { controlAddress, controlEndpoint, controlTokenOption } from './control-options.ts';
 import { groupFlags } from './help-groups.ts';
 import { proxyOptions } from './proxy-options.ts';
-import { refuseRepeatedFlags } from './repeated-flags.ts';
 import { topicsOption } from './topics-option.ts';
 import { faultsOption, turbulenceOption } from './turbulence-options.ts';
 import { unknownVariables } from './unknown-variables.ts';
@@ -163,8 +163,7 @@ export function startCommand(): Command {
     .option('--no-audit-log', 'do not log changes and failed sign-ins; by default, every log level logs them')
     .allowExcessArguments();
   // Scripts such as that of `npm start` put a user's addresses and folders behind their own.
-  const unique = command.options.filter(({ long = '' }) => /^--(as|brokers|sign-in)$/.test(long));
-  return refuseRepeatedFlags(command, unique).action(async () => {
+  return refuseRepeatedFlags(command, command.options.filter(isAxis)).action(async () => {
     const [argument] = command.args;
     if (argument !== undefined) command.error(refusalOf(argument, command.getOptionValue('detach') === true));
     if (command.getOptionValue('onRequest') === true) {
