@@ -12,7 +12,9 @@ export function configureUsageErrors(command: Command): void {
     },
   });
   command.exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : MISUSED));
-  // `start` allows more, and so checks its flags itself.
-  if (command.name() !== 'start') refuseRepeatedFlags(command);
+  command.hook('preSubcommand', (_, subcommand) => {
+    // `start` lets most flags be repeated, and checks the others itself.
+    if (subcommand.name() !== 'start') refuseRepeatedFlags(subcommand);
+  });
   for (const each of command.commands) configureUsageErrors(each);
 }
