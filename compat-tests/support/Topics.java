@@ -9,9 +9,9 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 
-/** `createTopics` of topics.ts for the Java programs. */
+/** Creates topics for the suites' Java programs. */
 final class Topics {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration LIMIT = Duration.ofSeconds(20);
 
     /**
      * Creates topics, and waits until each leader responds. Apache Kafka's broker learns of a topic after the response. If it refuses a
