@@ -23,7 +23,7 @@ const recordsPerProduce = 3000;
 /** Records that each group reads before MirrorMaker starts. */
 const consumedRecords = 1000;
 const topicConfigs = { 'retention.ms': '7200000', 'cleanup.policy': 'compact,delete', 'max.message.bytes': '900000' };
-/** Passing runs log these many times, so they would hide the cause of a failure. */
+/** Successful runs also log these warnings, so often that they would hide the cause of a failure. */
 const REPEATED_WARNING = /NetworkClient|Unable to sync offsets/;
 const tally = new Tally('mirror-maker');
 
@@ -153,7 +153,7 @@ async function startMirrorMaker(
   return program;
 }
 
-/** Both brokers must have `count` different records. Waits for their copies, which must equal them. */
+/** Each source topic must have `count` distinct records. Waits until its copy is complete, and compares the two. */
 async function checkCopies(brokers: Record<Alias, Broker>, count: number, limitMs: number): Promise<void> {
   for (const alias of aliases) {
     const [from, to] = [brokers[alias], brokers[otherAlias(alias)]];

@@ -31,7 +31,7 @@ export function refuseRepeatedFlags(command: Command, options: readonly Option[]
   });
 }
 
-/** True for the values of a flag that may be repeated. */
+/** Whether the flag collects its values, instead of replacing the earlier one. */
 function includesAll(value: unknown, earlier: unknown): boolean {
   if (Array.isArray(value) && Array.isArray(earlier)) return new Set(value).isSupersetOf(new Set(earlier));
   return value instanceof Map;
