@@ -254,15 +254,6 @@ const openLater = (path: string, flags: number): Promise<number> =>
 
 const removals = new Removals(systemClock);
 
-/** Writes a report that every user can read, such as the one who runs a CI around a container. Creates its folder. Throws FileError. */
-export function writeReport(path: string, text: string): void {
-  attempt('write', path, () => {
-    makeDirectories(dirname(path), 0o777);
-    writeFileSync(`${path}.tmp`, text);
-    renameSync(`${path}.tmp`, path);
-  });
-}
-
 /** Directory syncs in progress; each keeps a file open. */
 const directorySyncs = new Set<Promise<void>>();
 

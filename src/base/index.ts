@@ -25,7 +25,7 @@ export { isoDurationMs, milliseconds } from './duration.ts';
 export { asError, messageOf } from './errors.ts';
 export { EventLoopDelay, eventLoopTimes } from './event-loop-delay.ts';
 export { every } from './every.ts';
-export { diskFileSystem, writeReport } from './disk-file-system.ts';
+export { diskFileSystem } from './disk-file-system.ts';
 export { readUnsized, streamOfFile } from './file-stream.ts';
 export {
   FileError,
@@ -66,7 +66,17 @@ export { laterTurn, nextTurn } from './next-turn.ts';
 export { nextTick } from './node-globals.ts';
 export { occurrences } from './occurrences.ts';
 export { PausableClock } from './pausable-clock.ts';
-export { renewPrivateFolder, replaceWithoutSync, writePrivateFiles } from './private-files.ts';
+export {
+  appendToNamedFile,
+  clearNamedFile,
+  ForeignFileError,
+  prepareNamedFile,
+  PrivateFolder,
+  SharedFolder,
+  writeNamedFile,
+} from './own-files/index.ts';
+export { isLink, linkIn, Repository } from './repository.ts';
+export { HIDDEN, revealed, Secret } from './secret.ts';
 export { NEAR_FILE_LIMIT } from './descriptor-reserve.ts';
 export { diskTraffic, openFileLimit, processStatus } from './process-status.ts';
 export { systemProcesses, type Processes, type RunningProcess } from './processes.ts';
@@ -89,7 +99,7 @@ export { TurnLimit } from './turn-limit.ts';
 export { printable, printableLines } from './printable.ts';
 export { isBun } from './runtime.ts';
 export { DETAIL_MARK, startInBackground, type ReadySignal } from './background.ts';
-export { appendLine, appendTo, keepBounded, olderPartOf } from './log-file.ts';
+export { olderPartOf } from './log-file.ts';
 export { folderId, realPath } from './path-identity.ts';
 export { instantText, isInstant } from './instant.ts';
 export type { Terminal } from './terminal.ts';

@@ -1,9 +1,10 @@
 /** A log of bounded size, to which several processes append. It consists of a file and its older part. */
-import { appendFileSync, copyFileSync, openSync, truncateSync, writeSync } from 'node:fs';
+import { constants, copyFileSync, openSync, truncateSync, writeSync } from 'node:fs';
 import { systemClock } from './clock.ts';
 import { FILE_MODE } from './disk-directories.ts';
 import { attempt, diskFileSystem } from './disk-file-system.ts';
 import { every } from './every.ts';
+import { systemRandom } from './random.ts';
 
 const MAX_PART_BYTES = 4 * 1024 * 1024;
 const CHECK_MS = 500;
@@ -25,26 +26,19 @@ export function appendTo(path: string): (text: string) => void {
   };
 }
 
-/** For rare lines, because it opens the file each time. Drops the line if the folder is gone or the disk is full. */
-export function appendLine(path: string, line: string): void {
-  try {
-    appendFileSync(path, `${line}\n`, { mode: FILE_MODE });
-  } catch {
-    // A broker can outlive the process that would read it.
-  }
-}
-
 /** Copies and truncates as logrotate does, because the writers cannot open another file. */
 export function keepBounded(path: string): void {
   every(systemClock, CHECK_MS, () => {
     try {
       if ((diskFileSystem.info(path)?.size ?? 0) < MAX_PART_BYTES) return;
+      // A new name, so that the copy cannot follow a link or replace a file of the user.
+      const copy = `${path}.${systemRandom.bytes(8).toString('hex')}`;
       try {
-        copyFileSync(path, `${path}.tmp`);
+        copyFileSync(path, copy, constants.COPYFILE_EXCL);
       } finally {
         truncateSync(path);
       }
-      diskFileSystem.rename(`${path}.tmp`, olderPartOf(path));
+      diskFileSystem.rename(copy, olderPartOf(path));
     } catch {
       // A full disk or a removed folder must not stop the broker.
     }

@@ -1,8 +1,8 @@
 /** Refuses a start that would serve a data folder with fewer guards than it has had, because a flag or config is forgotten. */
 import { join } from 'node:path';
 import { counted, readFileIfThere, type FileSystem } from '../base/index.ts';
-import { configSource, listenerProtocol, NODE_LISTENER, type BrokerConfig } from '../config/index.ts';
-import { readBrokerCopy, type MetadataImage } from '../metadata/index.ts';
+import { configSource, listenerProtocol, NODE_LISTENER, type BrokerConfig, type Properties } from '../config/index.ts';
+import { ConfigResourceType, readBrokerCopy, type MetadataImage } from '../metadata/index.ts';
 import { identityOf } from '../storage/index.ts';
 import { UnusableConfigError, UNGUARDED, type ListenerPlan } from './settings.ts';
 import { requiresSignIn } from './sign-in-rules.ts';
@@ -141,4 +141,10 @@ function refuseMissing(folder: string, stored: string | undefined, aclCount: num
     `Add ${flags.join(' ')}, or your own configs for ${named}. ` +
     `To open the folder on purpose, start it once with --config ${UNGUARDED}=true`;
   throw new UnusableConfigError([{ name: UNGUARDED, message }]);
+}
+
+/** The dynamic configs of each broker, and those for all brokers, in the metadata of a node that does not run. */
+export function storedBrokerConfigs(fs: FileSystem, folder: string): Properties[] {
+  const configs = [...(lastStartIn(fs, folder)?.image.configs ?? [])];
+  return configs.filter(([{ type }]) => type === ConfigResourceType.broker).map(([, values]) => values);
 }

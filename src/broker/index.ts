@@ -23,5 +23,5 @@ export { managesEtcdByDefault } from './default-store.ts';
 export { partRules } from './validation.ts';
 export { httpRequiresSignIn, listenerForHttp, requiresSignIn, takesUnsignedTokens } from './sign-in-rules.ts';
 export { watchFolder } from './watch-folder.ts';
-export { checkGuards, flagsForCopy, guardCopy, storeFormerGuards } from './guarded-folder.ts';
+export { checkGuards, flagsForCopy, guardCopy, storedBrokerConfigs, storeFormerGuards } from './guarded-folder.ts';
 export type { BrokerObserver } from './broker.ts';

@@ -1,6 +1,6 @@
 /** The process that the user has called with `--detach`. It reads no other flag, so that the broker begins as early as possible. */
-import { dirname, join } from 'node:path';
-import { diskFileSystem, messageOf, startInBackground } from '../base/index.ts';
+import { dirname } from 'node:path';
+import { messageOf, PrivateFolder, startInBackground } from '../base/index.ts';
 import { DETACHED_VARIABLE, projectAt, projectFileOf } from '../start/project/index.ts';
 
 /** Whether this process is to start another. */
@@ -17,9 +17,7 @@ export async function detach(): Promise<void> {
   try {
     const project = await projectAt(dirname(projectFileOf('.') ?? '.'), process.env);
     if (project === undefined) throw new Error('--detach needs a folder for its log: set HOME or XDG_STATE_HOME');
-    diskFileSystem.makeDirectory(project.state);
-    const logPath = join(project.state, `start-${process.pid}`);
-    diskFileSystem.remove(logPath);
+    const logPath = new PrivateFolder(project.state).create().write(`start-${process.pid}`, '');
     // With the variable of npm, the broker would stop when the script has ended.
     const env = { ...process.env, npm_lifecycle_script: undefined, [DETACHED_VARIABLE]: logPath };
     const result = await startInBackground(process.argv.slice(1), env, logPath);

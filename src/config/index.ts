@@ -33,7 +33,7 @@ export {
   removedTopicConfigs,
   TIMESTAMP_DIFFERENCE,
 } from './definitions/removed-topic-configs.ts';
-export { HIDDEN, isSecretConfig } from './definitions/secrets.ts';
+export { isSecretConfig } from './definitions/secrets.ts';
 export { canonicalDouble, oneFolder, splitList } from './definitions/text.ts';
 export { topicConfigs, topicSynonyms, type TopicConfigName } from './definitions/topics.ts';
 export type { BrokerConfigValues } from './effective/broker-config-values.ts';
@@ -66,7 +66,13 @@ export { isConfigVariable, ottlaEnvironment, readEnvironment } from './sources/e
 export { clientJaasOfFile, withJaasFile } from './sources/jaas-file.ts';
 export { mergeProperties } from './sources/merging.ts';
 export { readPropertiesFile } from './sources/properties-file.ts';
-export { jaasText, type JaasOption } from './sources/jaas-text.ts';
+export {
+  generatedPassword,
+  jaasText,
+  PASSWORD_KEY_OPTION,
+  withJaasOption,
+  type JaasOption,
+} from './sources/jaas-text.ts';
 export { unknownConfigMessage } from './sources/unknown-names.ts';
 export { unsupportedConfigs } from './sources/unsupported-configs.ts';
 export {
@@ -89,3 +95,4 @@ export {
   type EtcdSettings,
 } from './sources/controller-store.ts';
 export { deletesRecords, isDeletingConfig } from './admin/deleting-configs.ts';
+export { effectOf } from './definitions/effects.ts';

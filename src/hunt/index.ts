@@ -1,6 +1,6 @@
 /** `ottla hunt`: learns what a service writes, searches for faults under which it loses a record, reports that, and shrinks the faults. */
 import { withClusterOfFiles } from './search/cluster-of-files.ts';
-import { counted, messageOf, printable, systemClock, writeReport } from '../base/index.ts';
+import { counted, messageOf, printable, systemClock, writeNamedFile } from '../base/index.ts';
 import { readFaults } from '../test-kit/index.ts';
 import { faultOf, type Fault } from './faults/kinds.ts';
 import { SHARE_OF_SEARCH } from './report/coverage.ts';
@@ -26,7 +26,7 @@ const print = (text: string): Promise<unknown> =>
 export async function hunt(options: HuntOptions): Promise<number> {
   const startMs = now();
   const save = (result: Result): void => {
-    if (options.junit !== undefined) writeReport(options.junit, junitOf(result, (now() - startMs) / 1_000));
+    if (options.junit !== undefined) writeNamedFile(options.junit, junitOf(result, (now() - startMs) / 1_000));
   };
   const say = (text: string): void => {
     const seconds = String(Math.round((now() - startMs) / 1_000));
@@ -102,7 +102,7 @@ function saveFaults({ save, commandLine }: HuntOptions, faults: readonly Fault[]
   const json = `[\n${rulesOf(faults).join(',\n')}\n]\n`;
   const command = `  ${commandLine(save)}`;
   try {
-    writeReport(save, json);
+    writeNamedFile(save, json);
     return [
       `The faults are saved in ${save}. To repeat them${alwaysFail ? ', also as a regression test' : ''}:`,
       command,

@@ -36,7 +36,6 @@ const LAYERS: Readonly<Record<string, number>> = {
   transactions: 5,
   client: 5,
   admin: 6,
-  project: 6,
   registry: 6,
   share: 6,
   tiered: 6,
@@ -56,15 +55,17 @@ const LAYERS: Readonly<Record<string, number>> = {
   proxy: 9,
   process: 9,
   settings: 10,
+  clients: 11,
   image: 11,
   contents: 11,
+  project: 12,
   compose: 12,
+  'kafka-scripts': 13,
   launch: 13,
   observing: 14,
   'test-kit': 15,
   hunt: 16,
   containers: 16,
-  'kafka-scripts': 10,
   cli: 17,
 };
 
@@ -137,6 +138,29 @@ function handlersWithoutRoute(sources: readonly Source[]): string[] {
   return noFile(({ path }) => path.startsWith('server/handlers/') && !routed.includes(path))(sources);
 }
 
+/** These modules and files write the data of brokers, which includes their remote storage. */
+const WRITES_BROKER_DATA = [
+  /^(base|storage|metadata|replication|broker|remote|adapters\/object-store|operations\/clone)\//,
+  /^adapters\/managed-etcd\/member-folder\.ts$/,
+  /^cli\/(cluster\/damage|recovery\/run-restore)\.ts$/,
+  /^operations\/contents\/loading\/load-mark\.ts$/,
+  /^start\/(settings\/folders|project\/wipe|launch\/plan\/retention|image\/image-state)\.ts$/,
+  /^test-kit\/nodes\/node-disk\.ts$/,
+];
+
+/** Other objects have methods called `remove`, `rename` and `open` too, so these count only on a file system. */
+function changesFiles(node: ts.Node): boolean {
+  if (!ts.isCallExpression(node) || !ts.isPropertyAccessExpression(node.expression)) return false;
+  const method = node.expression.name.text;
+  if (/^(replaceFile|removeTree|removeFileLater|removeLater|renameLater|makeDirectory(Later)?)$/.test(method))
+    return true;
+  const isOnFileSystem = /(\bfs|FileSystem)$/.test(node.expression.expression.getText());
+  return (
+    isOnFileSystem &&
+    (/^(remove|rename)$/.test(method) || (/^open/.test(method) && !node.getText().includes('isReadOnly: true')))
+  );
+}
+
 const RULES: readonly Rule[] = [
   ...BASICS_RULES,
   {
@@ -201,10 +225,17 @@ const RULES: readonly Rule[] = [
     violations: ["new Function('')", "Function('')", "eval('')"],
   },
   {
-    name: 'every handler has a route',
-    check: handlersWithoutRoute,
-    violations: [{ 'server/handlers/a.ts': '' }],
+    name: "only base/own-files writes and deletes files outside a broker's data",
+    check: noNode((node, { path }) => changesFiles(node) && !WRITES_BROKER_DATA.some((each) => each.test(path))),
+    violations: [
+      'diskFileSystem.remove(a)',
+      'session.fs.rename(a, b)',
+      'files.removeTree(a)',
+      'fs.open(a, { create: true })',
+      'disk.replaceFile(a, b)',
+    ],
   },
+  { name: 'every handler has a route', check: handlersWithoutRoute, violations: [{ 'server/handlers/a.ts': '' }] },
   {
     name: 'no file has a vague name',
     check: noFile(({ path }) => /\/(utils?|helpers?|common|types|misc|shared)\.ts$|[^a-z0-9./-]/.test(path)),

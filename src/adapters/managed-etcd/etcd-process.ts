@@ -1,7 +1,6 @@
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
-import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { diskFileSystem, within, type Clock, type Logger } from '../../base/index.ts';
+import { PrivateFolder, within, type Clock, type Logger } from '../../base/index.ts';
 import { ManagedEtcdError } from './managed-etcd-error.ts';
 import type { FirstStart } from './member-folder.ts';
 import { CLIENT_SOCKET, peerSocket, peerUrl } from './sockets.ts';
@@ -85,7 +84,7 @@ export class EtcdProcess {
     const { nodeId, socketFolder, logger } = options;
     this.#clock = options.clock;
     // A killed etcd leaves its sockets.
-    for (const name of [CLIENT_SOCKET, peerSocket(nodeId)]) diskFileSystem.remove(join(socketFolder, name));
+    for (const name of [CLIENT_SOCKET, peerSocket(nodeId)]) new PrivateFolder(socketFolder).remove(name);
     // Detached, so that Ctrl-C does not stop etcd before the broker has handed its partitions over.
     const child = spawn('/bin/sh', ['-c', GUARD, socketFolder, 'etcd', ...argumentsOf(options)], {
       cwd: socketFolder,

@@ -4,7 +4,7 @@ import {
   diskFileSystem,
   isFileError,
   messageOf,
-  renewPrivateFolder,
+  PrivateFolder,
   within,
   type Logger,
   type Random,
@@ -167,7 +167,7 @@ export class ManagedEtcd implements EtcdServices {
     await this.#process?.stop();
     await this.#running;
     for (const entrance of this.#entrances) entrance.close();
-    diskFileSystem.removeTree(this.#socketFolder);
+    new PrivateFolder(this.#socketFolder).removeAll();
   }
 
   get #hasLeader(): boolean {
@@ -184,7 +184,7 @@ export class ManagedEtcd implements EtcdServices {
   async #renewSockets(): Promise<string | undefined> {
     for (const entrance of this.#entrances.splice(0)) entrance.close();
     try {
-      renewPrivateFolder(this.#socketFolder);
+      new PrivateFolder(this.#socketFolder).renew();
       await this.#openEntrances();
       return undefined;
     } catch (error) {

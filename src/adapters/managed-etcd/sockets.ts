@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { diskFileSystem, isFileError, writePrivateFiles, type Random } from '../../base/index.ts';
+import { diskFileSystem, isFileError, PrivateFolder, type Random } from '../../base/index.ts';
 
 /** The path of a Unix socket has at most 103 bytes on macOS. */
 const MAX_FOLDER_BYTES = 80;
@@ -23,8 +23,7 @@ export function makeSocketFolder(dataFolder: string, random: Random): string | u
     const folder = join(parent, name);
     if (Buffer.byteLength(folder) > MAX_FOLDER_BYTES) continue;
     try {
-      writePrivateFiles(folder, {});
-      return folder;
+      return new PrivateFolder(folder).create().path;
     } catch (error) {
       if (!isFileError(error)) throw error;
     }

@@ -10,6 +10,7 @@ import {
   type YAMLException,
 } from 'js-yaml';
 import { isLosslessNumber } from 'lossless-json';
+import type { DocumentChange, EditRules } from './editing.ts';
 import { lineFinder, type Path } from './lines.ts';
 
 declare module 'js-yaml' {
@@ -174,3 +175,7 @@ function converted(node: unknown, convert: Convert): unknown {
   if (!isCollection(node)) return node;
   return Object.fromEntries(Object.entries(node).map(([key, each]) => [key, converted(each, convert)]));
 }
+
+/** Loads a second library, which is slower, but keeps comments. */
+export const editYaml = async (text: string, changes: readonly DocumentChange[], rules: EditRules): Promise<string> =>
+  (await import('./editing.ts')).editYaml(text, changes, rules);

@@ -10,6 +10,8 @@ import {
   wantedBy,
   type Difference,
 } from '../../operations/contents/index.ts';
+import { basename } from 'node:path';
+import { PROJECT_FILE } from '../../start/project/index.ts';
 
 /** The exit code of a preview that has found a difference. 1 and 2 mean that nothing was compared. */
 const EXIT_DIFFERENT = 3;
@@ -36,7 +38,11 @@ interface ApplyOptions {
 async function applyFiles(session: Session, files: readonly string[], options: ApplyOptions): Promise<void> {
   const { output, terminal } = session;
   const { execute: isExecuted = false, resetPasswords } = options;
-  const all = await readAllContents(files, terminal.env);
+  const all = await readAllContents(
+    files,
+    terminal.env,
+    files.find((file) => basename(file) === PROJECT_FILE),
+  );
   const wanted = wantedBy(all);
   const note = (text: string): void => output.note(text);
   for (const warning of wanted.warnings) note(`Warning: ${warning}`);

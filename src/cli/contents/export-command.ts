@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
 import { Command } from 'commander';
-import { counted, diskFileSystem, messageOf, writeReport, type Terminal } from '../../base/index.ts';
+import { counted, realPath, writeNamedFile, type Terminal } from '../../base/index.ts';
 import { defineOn } from '../session/action.ts';
 import { wholeNumber } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
-import { documentsOf, exportCluster } from '../../operations/contents/index.ts';
+import { exportCluster, readEarlierFile } from '../../operations/contents/index.ts';
 
 const MAX_RECORDS = 10_000;
 
@@ -13,23 +13,11 @@ export function exportCommand(terminal: Terminal): Command {
     .description('write the rules, topics, schemas, ACLs and quotas as a contents file, without passwords')
     .argument(
       '[file]',
-      'a .yaml or .json file, which is replaced; by default, YAML is printed (docs/starting/local-cluster.md)',
+      'a .yaml or .json file, which is created or updated; by default, YAML is printed (docs/starting/local-cluster.md)',
     )
     .option('--records <count>', 'also write this many of the last records of each topic', wholeNumber(0, MAX_RECORDS))
     .option('--no-cluster', 'leave out the release, the sign-in and the broker configs (docs/starting/team-rules.md)');
   return defineOn(terminal)(command, exportToFile);
-}
-
-/** As they are written there. */
-async function contentsIn(path: string, note: (text: string) => void): Promise<object> {
-  if (diskFileSystem.info(path) === undefined) return {};
-  try {
-    const documents = await documentsOf(path, diskFileSystem.readFile(path));
-    return Object.assign({}, ...documents.map(({ value }) => value)) as object;
-  } catch (error) {
-    note(`Nothing is kept of the earlier file: ${messageOf(error)}`);
-    return {};
-  }
 }
 
 /** Writes nothing unless it has read everything that this user may read. */
@@ -50,10 +38,10 @@ async function exportToFile(
     note: (text: string) => output.note(text),
   };
   const isJson = file === undefined ? output.isJson : !/\.ya?ml$/i.test(file);
-  const earlier = file === undefined ? {} : await contentsIn(resolve(terminal.cwd(), file), source.note);
+  const earlier = file === undefined ? undefined : await readEarlierFile(resolve(terminal.cwd(), file));
   const { text, counts } = await exportCluster(source, { records, isJson, hasCluster, earlier });
   if (file === undefined) return void (await output.write(text));
-  writeReport(resolve(terminal.cwd(), file), text);
+  writeNamedFile(earlier === undefined ? resolve(terminal.cwd(), file) : realPath(earlier.path), text);
   const listed = Object.entries(counts).map(([noun, count]) => counted(count, noun));
   const json = Object.fromEntries(Object.entries(counts).map(([noun, count]) => [`${noun.toLowerCase()}s`, count]));
   await output.result({ file, ...json }, `Wrote ${listed.join(', ')} to ${file}.`);

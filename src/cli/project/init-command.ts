@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import { holdProcess, messageOf, realPath, writeReport } from '../../base/index.ts';
+import { holdProcess, messageOf, realPath, Repository, writeNamedFile } from '../../base/index.ts';
 import { exitWith, isUserError } from '../../start/process/index.ts';
 import { PROJECT_FILE } from '../../start/project/index.ts';
 import { isAccessible, resolveStart, type ComposeOptions } from '../../start/settings/index.ts';
@@ -28,7 +28,7 @@ async function init(): Promise<void> {
   const lines = [
     ...(isAccessible(JSON_SCHEMA) ? [`# yaml-language-server: $schema=${JSON_SCHEMA}`] : []),
     '# The Kafka of this project. `ottla start`, `ottla run` and `ottla hunt` read this file.',
-    `# \`ottla export ${PROJECT_FILE} -b HOST:PORT\` replaces it with the rules and topics of a cluster.`,
+    `# \`ottla export ${PROJECT_FILE} -b HOST:PORT\` brings the rules and topics of a cluster into it.`,
     'cluster: # as the flags of `ottla start`, which take precedence',
     ...(compose === undefined ? [] : [`  ${problem === undefined ? '' : '# '}compose: ${compose}`]),
     ...(compose !== undefined && problem === undefined ? [] : WITHOUT_COMPOSE),
@@ -38,7 +38,7 @@ async function init(): Promise<void> {
     '  # - orders',
     '  # - { name: payments, partitions: 3 }',
   ];
-  writeReport(PROJECT_FILE, `${lines.join('\n')}\n`);
+  writeNamedFile(PROJECT_FILE, `${lines.join('\n')}\n`);
   say(
     `Wrote ${realPath(PROJECT_FILE)}. Check it in, and start the broker with \`ottla start -d\`.`,
     ...(compose === undefined
@@ -53,7 +53,8 @@ async function init(): Promise<void> {
 async function problemOf(file: string): Promise<string | undefined> {
   const { readCompose } = await import('../../start/compose/index.ts');
   const options = resolveStart({ compose: [file], metrics: true, schemaRegistry: true }, 'start') as ComposeOptions;
-  return readCompose(options, process.env).then(
+  const origin = { repository: Repository.around('.') ?? new Repository('.'), place: () => PROJECT_FILE };
+  return readCompose({ ...options, origins: new Map([['compose', origin]]) }, process.env).then(
     () => undefined,
     (error: unknown) => {
       if (!isUserError(error)) throw error;

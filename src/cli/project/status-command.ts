@@ -1,22 +1,23 @@
 import { Command, Option } from 'commander';
-import { isoTime, shellWord, systemClock } from '../../base/index.ts';
+import { isoTime, systemClock } from '../../base/index.ts';
 import { durationText } from '../../operations/admin/index.ts';
-import { clientVariables } from '../../start/launch/index.ts';
 import {
   allProjects,
   healthOf,
-  PROJECT_VARIABLE,
+  projectClients,
   projectVariable,
   type Project,
   type ProjectRecord,
   type ProjectService,
 } from '../../start/project/index.ts';
 import { NOT_RUNNING, onProject, say } from './action.ts';
+import { shellExports } from '../../start/clients/index.ts';
 
 interface StatusOptions {
   readonly json?: boolean;
   readonly env?: boolean;
   readonly all?: boolean;
+  readonly user?: string;
 }
 
 export const statusCommand = (): Command =>
@@ -26,9 +27,11 @@ export const statusCommand = (): Command =>
     .addOption(
       new Option('--env', 'print the variables of `ottla run`, for eval or a .env file').conflicts(['json', 'all']),
     )
+    .option('--user <name>', 'with --env: the credentials of this user, whose password is generated if it has none')
     .option('--all', 'show the brokers of all your projects');
 
-async function status(project: Project | undefined, { json, env, all }: StatusOptions): Promise<number> {
+async function status(project: Project | undefined, { json, env, all, user }: StatusOptions): Promise<number> {
+  if (user !== undefined && env !== true) throw new Error('--user needs --env');
   const projects = all === true ? allProjects(process.env) : project === undefined ? [] : [project];
   const records = (await Promise.all(projects.map((each) => each.running()))).filter((each) => each !== undefined);
   const found = await Promise.all(records.map(statusOf));
@@ -37,20 +40,15 @@ async function status(project: Project | undefined, { json, env, all }: StatusOp
   const { service, folder = '' } = records[0] ?? {};
   if (json === true) say(JSON.stringify(all === true ? found : (found[0] ?? { state: 'not running' })));
   else if (env !== true) say(text);
-  else if (isFine && service !== undefined) say(...exportsOf(service, folder));
+  else if (isFine && service !== undefined) say(...(await exportsOf(service, folder, user)));
   else process.stderr.write(`${text}\n`);
   return isFine ? 0 : 1;
 }
 
-/** The readers of .env files do not join quoted parts, as the shell's form of an apostrophe needs. */
-const quoted = (value: string): string =>
-  /^[^"$`\\!]*$/.test(value) && value.includes("'") ? `"${value}"` : shellWord(value);
-
-/** Shells and the readers of .env files understand this form. */
-const exportsOf = (service: ProjectService, folder: string): string[] =>
-  Object.entries({ ...clientVariables({}, service), [PROJECT_VARIABLE]: projectVariable({ folder, service }) }).flatMap(
-    ([name, value]) => (value === undefined ? [] : `export ${name}=${quoted(value)}`),
-  );
+async function exportsOf(service: ProjectService, folder: string, user: string | undefined): Promise<string[]> {
+  if (user !== undefined) await (await import('./service-user.ts')).prepareUser(service, user);
+  return shellExports(projectClients(service, user), projectVariable({ folder, service }), process.env);
+}
 
 /** Has no secret. */
 async function statusOf({ folder, pid, startedMs, isDetached, isReady, dataFolders, ...record }: ProjectRecord) {

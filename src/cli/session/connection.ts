@@ -1,5 +1,5 @@
 /** Decides which cluster a command uses, and with which client properties. */
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { Option } from 'commander';
 import {
   clientProperties,
@@ -10,9 +10,12 @@ import {
   type ClientEnvironment,
 } from '../../client/index.ts';
 import type { Properties } from '../../config/index.ts';
-import { DEFAULT_BROKER, ownCluster, projectOfVariables } from '../../start/project/index.ts';
+import { DEFAULT_BROKER, ownCluster, projectClients, projectOfVariables } from '../../start/project/index.ts';
 import { assignment, duration, repeated, type Assignment } from './arguments.ts';
 import { profileNamed, readProfiles } from './profile-file.ts';
+import { javaProperties, readStoredClients, signInOfUser, type StoredClients } from '../../start/clients/index.ts';
+import { DEFAULT_SECURE_FOLDER } from '../../start/settings/index.ts';
+import { isLoopback } from '../../base/index.ts';
 
 export interface ConnectionOptions {
   readonly profile?: string;
@@ -44,8 +47,6 @@ export const connectionOptions = (): Option[] =>
 
 export const BOOTSTRAP = 'bootstrap.servers';
 export const REGISTRY_URL = 'schema.registry.url';
-/** `ottla start --secure` writes this file. */
-const SECURE_FILE = 'ottla-security/client.properties';
 const PROPERTY_PREFIX = 'OTTLA_CLIENT_';
 
 export interface Connection {
@@ -58,8 +59,10 @@ export interface Connection {
   readonly clusterId?: string | undefined;
   /** Whether neither the user nor a project has chosen the cluster. */
   readonly isDefault?: boolean;
-  /** Set if the file of `--secure` was found instead of named. The broker may have been started without `--secure` since. */
-  readonly found?: { readonly file: string; readonly without: Properties };
+  /** Whether environment variables have chosen the cluster. */
+  readonly isFromVariables?: boolean;
+  /** Set if the folder of `--secure` was found instead of named. The broker may have been started without `--secure` since. */
+  readonly found?: { readonly folder: string; readonly without: Properties };
 }
 
 const readLayer = (file: string | undefined, sources: ClientEnvironment, folder: string): Properties =>
@@ -78,7 +81,7 @@ export async function readConnection(
   sources: ClientEnvironment,
   folder: string,
 ): Promise<Connection> {
-  const { environment, fs } = sources;
+  const { environment } = sources;
   const read = (file: string | undefined): Properties => readLayer(file, sources, folder);
   const hasOwnFile = (options.commandConfig ?? options.profile) !== undefined;
   const earlier = read(hasOwnFile ? undefined : environment['OTTLA_COMMAND_CONFIG']);
@@ -101,27 +104,43 @@ export async function readConnection(
   const exported = serversIn(flags) === undefined ? projectOfVariables(environment, serversIn(given) ?? '') : undefined;
   const project =
     isNamed && exported === undefined ? undefined : await ownCluster(exported ?? folder, environment, '-b');
-  if (isNamed && project !== undefined) return { properties: over([]), clusterId: project.service.clusterId };
+  const isFromVariables = serversIn(flags) === undefined && serversIn(variables) !== undefined;
+  if (isNamed && project !== undefined)
+    return { properties: over([]), clusterId: project.service.clusterId, isFromVariables };
   if (project?.service.bootstrapServers) {
-    const { bootstrapServers, registryUrl, secureFolder, clusterId } = project.service;
-    const secure = new Map(isConfigured ? [] : read(secureFolder && join(secureFolder, 'client.properties')));
-    // Another start may have written its addresses to the file since.
-    const own = new Map([...secure, ...defined({ [BOOTSTRAP]: bootstrapServers, [REGISTRY_URL]: registryUrl })]);
-    if (registryUrl === undefined) own.delete(REGISTRY_URL);
+    const { bootstrapServers, registryUrl, clusterId } = project.service;
+    const { signIn } = isConfigured ? {} : projectClients(project.service);
+    const own =
+      typeof signIn === 'object'
+        ? javaProperties({ ...signIn, bootstrapServers, registryUrl })
+        : new Map(defined({ [BOOTSTRAP]: bootstrapServers, [REGISTRY_URL]: registryUrl }));
     const note = isAmong(DEFAULT_BROKER, bootstrapServers)
       ? undefined
       : `Using the broker of the project in ${project.folder}: ${bootstrapServers}.`;
     return { properties: over(forRegistryOf(given, own)), note, clusterId };
   }
-  const file = resolve(folder, SECURE_FILE);
-  const secure = new Map(isConfigured || fs.info(file) === undefined ? [] : read(file));
-  const address = secure.get(BOOTSTRAP);
+
+  const secureFolder = resolve(folder, DEFAULT_SECURE_FOLDER);
+  const stored = isConfigured ? undefined : readStoredClients(secureFolder);
+  // The folder can come with a repository, and must not lead a command to another machine.
+  const address = stored !== undefined && isOnThisMachine(stored) ? stored.bootstrapServers : undefined;
   const without = over([[BOOTSTRAP, address ?? DEFAULT_BROKER]]);
-  // The password goes only to the addresses in its file.
-  if (address === undefined || !isAmong(without.get(BOOTSTRAP), address))
-    return { properties: without, isDefault: !isNamed };
-  return { properties: over(forRegistryOf(given, secure)), found: { file, without }, isDefault: !isNamed };
+  const choice = { isDefault: !isNamed, isFromVariables };
+  // The password goes only to the addresses in its folder.
+  if (stored === undefined || address === undefined || !isAmong(without.get(BOOTSTRAP), address))
+    return { ...choice, properties: without };
+  const secure = javaProperties({
+    ...signInOfUser(secureFolder, stored),
+    bootstrapServers: address,
+    registryUrl: stored.registryUrl,
+  });
+  return { ...choice, properties: over(forRegistryOf(given, secure)), found: { folder: secureFolder, without } };
 }
+
+const isOnThisMachine = ({ bootstrapServers, registryUrl, tokenUrl }: StoredClients): boolean =>
+  [...bootstrapServers.split(',').map((each) => `kafka://${each}`), registryUrl, tokenUrl].every(
+    (url) => url === undefined || isLoopback(URL.parse(url)?.hostname.replace(/^\[|\]$/g, '') ?? ''),
+  );
 
 /** The found properties, without those of the registry if the user has named another. */
 const forRegistryOf = (given: Properties, found: Properties): Properties =>

@@ -1,6 +1,6 @@
 /** Named client properties for clusters, in one file that only its owner can read. */
 import { basename, dirname, join } from 'node:path';
-import { decodeTextFile, messageOf, writePrivateFiles } from '../../base/index.ts';
+import { decodeTextFile, messageOf, PrivateFolder } from '../../base/index.ts';
 import type { ClientEnvironment } from '../../client/index.ts';
 import type { Properties } from '../../config/index.ts';
 import { isPlainObject } from '../../schemas/serde/index.ts';
@@ -58,7 +58,9 @@ export function writeProfiles({ current, all }: Profiles, sources: Sources): voi
   const path = pathOf(sources);
   if (path === undefined) throw new UsageError('profiles need a folder: set HOME or XDG_CONFIG_HOME');
   const profiles = Object.fromEntries([...all].map(([name, properties]) => [name, Object.fromEntries(properties)]));
-  writePrivateFiles(dirname(path), { [basename(path)]: `${JSON.stringify({ current, profiles }, null, 2)}\n` });
+  new PrivateFolder(dirname(path))
+    .create()
+    .write(basename(path), `${JSON.stringify({ current, profiles }, null, 2)}\n`, true);
 }
 
 /** Throws UsageError. */

@@ -2,12 +2,13 @@
 import { resolve } from 'node:path';
 import { Command } from 'commander';
 import { mergeLayers, parseBootstrapServers } from '../../client/index.ts';
-import { HIDDEN, type Properties } from '../../config/index.ts';
+import type { Properties } from '../../config/index.ts';
 import { defaultCommand, type Define } from './action.ts';
 import { UsageError } from './arguments.ts';
 import { propertiesOfFlags, serversIn, type ConnectionOptions } from './connection.ts';
 import { profileNamed, readProfiles, writeProfiles } from './profile-file.ts';
 import type { Session } from './session.ts';
+import { HIDDEN } from '../../base/index.ts';
 
 /** Other values may be secret, also under a misspelt name. */
 const SHOWN =

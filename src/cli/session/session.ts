@@ -123,11 +123,13 @@ export class Session {
     const connection = await readConnection(this.#options, this.environment, this.terminal.cwd());
     this.#clusterId = connection.clusterId;
     const properties = await this.#announce(connection);
-    if (connection.isDefault !== true) return properties;
+    const { isDefault = false, isFromVariables = false } = connection;
+    if (!isDefault && !isFromVariables) return properties;
     const use = {
       addresses: properties.get(BOOTSTRAP) ?? '',
       isChange: this.#options.onlyReads !== true,
       flag: '-b',
+      variablesIn: isFromVariables ? this.terminal.cwd() : undefined,
       clusterId: async () => (await this.#metadata(properties))?.clusterId ?? undefined,
     };
     const note = await checkDefaultCluster(use, this.terminal.env);
@@ -144,7 +146,7 @@ export class Session {
     if (found === undefined || (await this.#metadata(properties))) return properties;
     const isOpen = (await this.#metadata(found.without)) !== undefined;
     this.output.note(
-      isOpen ? `The broker runs without --secure, so ${found.file} is not used.` : `Using ${found.file}.`,
+      isOpen ? `The broker runs without --secure, so ${found.folder} is not used.` : `Using ${found.folder}.`,
     );
     return isOpen ? found.without : properties;
   }

@@ -5,6 +5,7 @@ import { projectFileOf } from '../../start/project/index.ts';
 import { parsePort } from './console-options.ts';
 import { parseConfigs, projectFileOption } from './start-command.ts';
 import { parseSeed, parseTimes } from './turbulence-options.ts';
+import { typedConfigValue } from '../../start/settings/index.ts';
 
 const SHELL_FLAGS = ['app', 'results', 'reset', 'kill'] as const;
 const DEFAULT_WAIT_MS = 20_000;
@@ -118,7 +119,10 @@ function replayFlags(flags: HuntFlags, faultsFile: string | undefined): string[]
     ...(allowReordering ? ['--allow-reordering'] : []),
     ...(flags.projectFile === false ? ['--no-project-file'] : []),
     ...(contents === undefined ? [] : ['--contents', ...contents]),
-    ...[...(config ?? [])].flatMap((pair) => ['--config', pair.join('=')]),
+    ...[...(config ?? [])].flatMap(([name, text]) => [
+      '--config',
+      `${name}=${typedConfigValue(name, text).toString()}`,
+    ]),
     ...(faultsFile === undefined ? [] : ['--faults', faultsFile]),
   ];
 }

@@ -1,10 +1,10 @@
 /** The result of a matrix: for the terminal, for a job's summary, and as JUnit's XML. */
 import { constants } from 'node:os';
-import { appendTo, diskFileSystem, writeReport } from '../../base/index.ts';
 import { junitXml } from '../../observing/index.ts';
 import { runMatrix, type CellResult } from '../../start/launch/index.ts';
 import { settingsOfCell, type Matrix, type StartOptions } from '../../start/settings/index.ts';
 import { aligned } from '../output/table.ts';
+import { appendToNamedFile, clearNamedFile, writeNamedFile } from '../../base/index.ts';
 
 export interface MatrixReports {
   readonly junit?: string;
@@ -19,13 +19,8 @@ export async function reportMatrix(
   beforeTable: () => void,
 ): Promise<never> {
   const { junit, summary } = options;
-  // A wrong path must show before the first cell, and the report of an earlier run must not stand for one that is killed.
-  if (junit !== undefined) {
-    writeReport(junit, '');
-    diskFileSystem.remove(junit);
-  }
-  if (summary !== undefined && diskFileSystem.info(summary) === undefined) writeReport(summary, '');
-  const appendSummary = summary === undefined ? undefined : appendTo(summary);
+  if (junit !== undefined) clearNamedFile(junit);
+  const appendSummary = summary === undefined ? undefined : appendToNamedFile(summary);
   const { results, received } = await runMatrix(options, matrix, words);
   beforeTable();
   const head = [...matrix.keys(), 'result', 'time'];
@@ -39,7 +34,7 @@ export async function reportMatrix(
   const total = `${results.filter(({ code }) => code === 0).length} of ${results.length} cells passed`;
   const notes = results.flatMap((each) => each.notes.map((note) => `${nameOf(each)}: ${note}`));
   const again = `To repeat ${failed.length === 1 ? 'the failed cell' : 'each failed cell'}:`;
-  if (junit !== undefined) writeReport(junit, junitXml('matrix', results.map(testCaseOf)));
+  if (junit !== undefined) writeNamedFile(junit, junitXml('matrix', results.map(testCaseOf)));
   const table = [head, head.map(() => '---'), ...rows.map((row) => row.map(markdownText))];
   appendSummary?.(
     [

@@ -1,20 +1,18 @@
 /** `ottla run --coverage`. The first process reports for all cells and repetitions. */
 import { resolve } from 'node:path';
-import { asError, diskFileSystem, writeReport } from '../../base/index.ts';
+import { asError, clearNamedFile, PrivateFolder, writeNamedFile } from '../../base/index.ts';
 import { coverageOf, describeCoverage, readCounts } from '../../observing/index.ts';
-import { printError, temporaryFolder } from '../../start/process/index.ts';
+import { printError } from '../../start/process/index.ts';
 
 /** Throws FileError. The report comes at the exit, unless `report` was called before. */
 export function watchCoverage(file: string): { readonly countsFolder: string; report(): void } {
   const path = resolve(file);
-  // The report of an earlier run must not stand for one that is killed.
-  writeReport(path, '');
-  diskFileSystem.remove(path);
+  clearNamedFile(path);
   const report = (): void => {
     process.off('exit', report);
     try {
       const coverage = coverageOf(readCounts(countsFolder));
-      writeReport(path, `${JSON.stringify(coverage, undefined, 2)}\n`);
+      writeNamedFile(path, `${JSON.stringify(coverage, undefined, 2)}\n`);
       process.stderr.write(`ottla: ${describeCoverage(coverage, file)}\n`);
     } catch (error) {
       printError(asError(error), 'the coverage was not written: ');
@@ -23,7 +21,6 @@ export function watchCoverage(file: string): { readonly countsFolder: string; re
   };
   // Before the listener that removes the folder.
   process.on('exit', report);
-  const countsFolder = temporaryFolder();
-  diskFileSystem.makeDirectory(countsFolder);
+  const countsFolder = PrivateFolder.temporary().create().path;
   return { countsFolder, report };
 }

@@ -27,6 +27,7 @@ import { proxyOptions } from './proxy-options.ts';
 import { topicsOption } from './topics-option.ts';
 import { faultsOption, turbulenceOption } from './turbulence-options.ts';
 import { unknownVariables } from './unknown-variables.ts';
+import { forgetClientVariables } from '../../start/clients/index.ts';
 
 /** Imported on first use, because most starts need none of them. */
 export const testKit: TestKit = {
@@ -171,6 +172,8 @@ export function startCommand(): Command {
       return serveRequests({ readFlags, testKit, warnings: unknownVariables(process.env) });
     }
     const start = await startOf(command, 'start');
+    // A compose file may refer to them, and its brokers do not read them.
+    if (start.options.mode !== 'compose') forgetClientVariables(process.env);
     return launch({ ...start, warnings: [...unknownVariables(process.env), ...start.warnings] }, testKit);
   });
 }

@@ -6,6 +6,15 @@ export type ConfigType = 'boolean' | 'string' | 'int' | 'short' | 'long' | 'doub
 /** How a broker config can change: not at runtime, per broker, or per broker and as a cluster-wide default. */
 export type ConfigScope = 'read-only' | 'per-broker' | 'cluster-wide';
 
+/**
+ * What the value of a broker config can affect:
+ * - `clients`: what a client gets, or when. An export copies such a config.
+ * - `broker`: only how the broker works inside.
+ * - `file`: it names a file or a URL that the broker reads.
+ * - `machine`: the broker's ports, folders, peers or programs.
+ */
+export type ConfigEffect = 'clients' | 'broker' | 'file' | 'machine';
+
 /** Longs are numbers, so values above 2^53 are rounded. `ParsedConfig.text` keeps all digits. */
 export type ConfigValue = boolean | number | string | readonly string[] | null;
 
@@ -40,6 +49,8 @@ export interface ConfigDefinition<T extends ConfigValue = ConfigValue> {
   readonly internal: boolean;
   /** Whether Ottla implements the config. */
   readonly supported: boolean;
+  /** A file of a repository cannot set a broker config without this attribute. */
+  readonly affects: ConfigEffect | undefined;
   readonly doc: string;
   parse(text: string): ParsedConfig<NonNullable<T>> | ConfigProblem;
   /** The problem of `parse` in the words of Kafka's ConfigDef, for clients; undefined for a valid value. */
@@ -51,6 +62,7 @@ interface Options {
   readonly scope?: ConfigScope;
   readonly internal?: true;
   readonly supported?: true;
+  readonly affects?: ConfigEffect;
   readonly doc: string;
 }
 interface WithDefault<D> {
@@ -115,6 +127,7 @@ class Definition<T extends ConfigValue> implements ConfigDefinition<T> {
   readonly sensitive: boolean;
   readonly internal: boolean;
   readonly supported: boolean;
+  readonly affects: ConfigEffect | undefined;
   readonly doc: string;
   readonly #default: Default | undefined;
   readonly #read: Reader<NonNullable<T>>;
@@ -128,6 +141,7 @@ class Definition<T extends ConfigValue> implements ConfigDefinition<T> {
     this.sensitive = type === 'password';
     this.internal = options.internal ?? false;
     this.supported = options.supported ?? false;
+    this.affects = options.affects;
     this.doc = options.doc;
     this.#default = options.default;
     this.#read = read;

@@ -1,8 +1,5 @@
 import { definitionOf } from './brokers.ts';
 
-/** Stands for a secret value, as in the logs of Apache Kafka (Password.HIDDEN). */
-export const HIDDEN = '[hidden]';
-
 /** Configs outside of the table of broker configs that have no secret. */
 const PUBLIC = /^(ottla\..+(?<!\.password)|super\.users|allow\.everyone\.if\.no\.acl\.found)$/;
 

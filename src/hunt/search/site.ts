@@ -1,6 +1,5 @@
 /** What one run has besides the programs of the user: a new cluster, the relays, and the record of what happens there. */
 import { messageOf, silentLogger, systemClock } from '../../base/index.ts';
-import { clientVariables } from '../../start/launch/index.ts';
 import { Report, type Archive, type StoredRecords } from '../../observing/index.ts';
 import { startHunted, type Kit } from '../../test-kit/index.ts';
 import { registryOf } from '../../operations/target/index.ts';
@@ -16,6 +15,7 @@ import { variablesOf, type Dependency } from '../service/dependencies.ts';
 import { warnOnce } from '../service/input.ts';
 import { TICK_MS } from '../service/pauses.ts';
 import { Relay } from '../service/relay.ts';
+import { clientVariables } from '../../start/clients/index.ts';
 
 const CLUSTER_CONFIG = {
   // On a busy machine, the short session of a test cluster would fence brokers.
@@ -108,7 +108,6 @@ export async function openSite(
       registryUrl,
       controlUrl: `http://127.0.0.1:${running.controlPort}`,
       controlToken: undefined,
-      secureFolder: undefined,
     });
   try {
     // The first look at the logs creates the recorder.

@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { diskFileSystem, randomUuid, sleep, systemClock, systemRandom } from '../../base/index.ts';
+import { diskFileSystem, PrivateFolder, randomUuid, sleep, systemClock, systemRandom } from '../../base/index.ts';
 import { OWN_BROKERS_VARIABLE } from '../../test-kit/index.ts';
 
 const POLL_MS = 100;
@@ -19,6 +19,6 @@ export async function watchOwnBrokers<T>(
     if (isSeen()) onSeen();
     return await ended;
   } finally {
-    diskFileSystem.removeTree(path);
+    new PrivateFolder(path).removeAll();
   }
 }

@@ -1,6 +1,6 @@
 /** The file of `--findings-baseline`: the findings that a team has accepted, by kind, client and topic. */
 import * as v from 'valibot';
-import { diskFileSystem, messageOf, writeReport } from '../../base/index.ts';
+import { diskFileSystem, messageOf, writeNamedFile } from '../../base/index.ts';
 import { UnusableConfigError } from '../../broker/index.ts';
 import { check, closedObject, listOf, readFile, readJson, text } from '../../input/index.ts';
 import type { Finding } from '../api/index.ts';
@@ -110,6 +110,6 @@ export function updateBaseline(path: string, baseline: Baseline, findings: reado
       const topics = names.filter((name) => !names.some((other) => other !== name && fits(other, name))).sort();
       return { ...(all[0] as Entry), topics: all[0]?.topics && topics };
     });
-  writeReport(path, `${JSON.stringify({ accepted }, undefined, 2)}\n`);
+  writeNamedFile(path, `${JSON.stringify({ accepted }, undefined, 2)}\n`);
   return accepted;
 }

@@ -1,6 +1,6 @@
 /** The findings of `ottla run`: those of all tests of its command, also from before a reset, from forks and from the tests' own brokers. */
 import { resolve } from 'node:path';
-import { counted, diskFileSystem, writeReport } from '../../base/index.ts';
+import { clearNamedFile, counted, SharedFolder, writeNamedFile } from '../../base/index.ts';
 import type { FindingFlags } from '../../start/settings/index.ts';
 import type { ReportFindings, TestBrokerReport } from '../../start/launch/index.ts';
 import type { Finding, FindingKind } from '../api/index.ts';
@@ -38,11 +38,7 @@ const UNCHECKED: Finding = {
 export function watchFindings(ofClusters: readonly Findings[], flags: FindingFlags): ReportFindings {
   const allow = allowedKinds({ allow: (flags.allowFindings ?? []) as readonly FindingKind[] });
   const path = flags.findingsJunit && resolve(flags.findingsJunit);
-  if (path) {
-    // The report of an earlier run must not stand for one that is killed.
-    writeReport(path, '');
-    diskFileSystem.remove(path);
-  }
+  if (path) clearNamedFile(path);
   const { findingsBaseline: baselinePath, evidence } = flags;
   const baseline = baselinePath === undefined ? [] : readBaseline(baselinePath, flags.updateBaseline === true);
   const fails = flags.failOnFindings === true || baselinePath !== undefined;
@@ -78,10 +74,10 @@ export function watchFindings(ofClusters: readonly Findings[], flags: FindingFla
       );
     }
     if (evidence !== undefined)
-      writeReport(resolve(evidence, 'findings.txt'), `${listFindings(archive.report.findings, Infinity)}\n`);
+      new SharedFolder(evidence).write({ 'findings.txt': `${listFindings(archive.report.findings, Infinity)}\n` });
     if (flags.findingKindsFile !== undefined)
-      diskFileSystem.replaceFile(flags.findingKindsFile, [...new Set(found.map(({ kind }) => kind))].join(', '));
-    if (path) writeReport(path, findingsXml(found, allow));
+      writeNamedFile(flags.findingKindsFile, [...new Set(found.map(({ kind }) => kind))].join(', '));
+    if (path) writeNamedFile(path, findingsXml(found, allow));
     return code === 0 && found.length > 0 && fails ? EXIT_FINDINGS : code;
   };
 }

@@ -1,10 +1,11 @@
 /** Writes the findings of a test's own broker for the surrounding `ottla run`. It writes them early, because the process may be killed. */
-import { diskFileSystem, systemClock, systemRandom, type Timer } from '../../base/index.ts';
+import { PrivateFolder, systemClock, systemRandom, type Timer } from '../../base/index.ts';
 import type { TestBrokerReport } from '../../start/launch/index.ts';
 import type { Finding, FindingKind } from '../api/index.ts';
 import { withoutAllowed } from './kinds.ts';
 import type { Observation } from './observation.ts';
 import { keyOf, type TestFinding } from './report.ts';
+import { basename, dirname } from 'node:path';
 
 const CHECK_MS = 250;
 /** A test can be killed right after a response. Checking before every one would slow a long test. */
@@ -142,7 +143,7 @@ export class RunReporter {
       disturbed: this.#disturbed,
     };
     try {
-      diskFileSystem.replaceFile(this.#path, JSON.stringify(report));
+      new PrivateFolder(dirname(this.#path)).write(basename(this.#path), JSON.stringify(report));
     } catch (error) {
       // A broker can outlive its run, which has then removed the folder.
       if (!Error.isError(error) || (error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;

@@ -2,7 +2,7 @@
  * Counts the requests of clients and the errors that they get. Each process appends to its own file at once, because a test can kill
  * it. A line is a new event as JSON, or the number of an earlier one.
  */
-import { appendTo, diskFileSystem, systemRandom } from '../../base/index.ts';
+import { diskFileSystem, PrivateFolder, systemRandom } from '../../base/index.ts';
 import { errorCounter, type ConnectionContext } from '../../server/index.ts';
 import { ApiVersions, type Api } from '../../wire/messages/index.ts';
 import type { Exchange } from '../traffic/exchange.ts';
@@ -28,7 +28,7 @@ export class Counts {
   readonly #errorCounters = new Map<Api, ReturnType<typeof errorCounter>>();
 
   private constructor(folder: string) {
-    this.#append = appendTo(`${folder}/${systemRandom.bytes(8).toString('hex')}`);
+    this.#append = new PrivateFolder(folder).appendTo(systemRandom.bytes(8).toString('hex'));
   }
 
   /** Undefined if the run has ended, and so has removed its folder. */

@@ -9,3 +9,4 @@ export { exportCluster } from './export/export-cluster.ts';
 export { usersOf, wantedBy } from './files/wanted.ts';
 export { recordsOf } from './files/record-file.ts';
 export { fill } from './loading/fill.ts';
+export { readEarlierFile } from './export/earlier-file.ts';

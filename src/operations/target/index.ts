@@ -23,3 +23,6 @@ export { helperClient, type ClusterAccess } from './target.ts';
 export { refuseUnencoded, unencodedParts } from './unencoded.ts';
 export { createMissingTopics, createTopics, ensureTopic, TOPIC_PROPERTIES } from './topics.ts';
 export { decodedProperties, recordBytes, recordProperties, recordSchema } from './record-schema.ts';
+export type { Contents } from './api/contents.ts';
+export type { SchemaToRegister } from './api/contents.ts';
+export type { AclToCreate } from './api/contents.ts';

@@ -12,3 +12,4 @@ export { aliased, withId, type RegistryState, type Version } from './state.ts';
 export { RegistryStore, type HighestIds } from './store.ts';
 export { GLOBAL_CONTEXT, parseSubject, subjectInContextOf } from './subject.ts';
 export { SCHEMAS_TOPIC } from './topic.ts';
+export type { SchemaSearch } from './schema-files.ts';

@@ -28,8 +28,10 @@ export interface SchemaSet {
   stored(): { readonly text: string; readonly references: ReadonlyMap<string, string> };
 }
 
+type Files = Pick<FileSystem, 'info' | 'list' | 'readFile'>;
+
 export interface SchemaSearch {
-  readonly fs: FileSystem;
+  readonly fs: Files;
   /** The current folder. It is searched after `importPaths`, and so is the folder of the schema. */
   readonly cwd: string;
   /** Folders, or single files with Avro's named types. */
@@ -48,7 +50,7 @@ type Find = (
   text: string,
 ) => readonly [path: string, name: string, isLocal?: boolean] | undefined;
 
-const textOf = (fs: FileSystem, path: string): string => decodeTextFile(fs.readFile(path), path);
+const textOf = (fs: Files, path: string): string => decodeTextFile(fs.readFile(path), path);
 
 /** Undefined for an invalid schema, whose error comes from the registry or from `stored`. */
 function outlineOf(type: SchemaType, text: string): Outline | undefined {
@@ -63,14 +65,14 @@ function outlineOf(type: SchemaType, text: string): Outline | undefined {
 
 /** As in protoc, the first folder that has a file counts. */
 const byPath =
-  (fs: FileSystem, folders: readonly string[]): Find =>
+  (fs: Files, folders: readonly string[]): Find =>
   (name) => {
     const path = folders.map((each) => resolve(each, name)).find((each) => fs.info(each)?.isDirectory === false);
     return path === undefined ? undefined : [path, name];
   };
 
 /** Avro has no imports, so it searches the files that define a name. @param deep the number of places whose subfolders count */
-function byDefinition(type: SchemaType, fs: FileSystem, places: readonly string[], deep: number): Find {
+function byDefinition(type: SchemaType, fs: Files, places: readonly string[], deep: number): Find {
   const filesIn = (path: string, depth: number): string[] => {
     if (fs.info(path)?.isDirectory !== true)
       return (type.name === 'AVRO' ? /\.avsc$/i : /\.json$/i).test(path) ? [path] : [];
@@ -108,7 +110,7 @@ function byDefinition(type: SchemaType, fs: FileSystem, places: readonly string[
 }
 
 /** A `$ref` is a path from its own file or from one of the folders, a `file:` URL, or the `$id` of a file. */
-function byReference(type: SchemaType, fs: FileSystem, given: readonly string[], near: readonly string[]): Find {
+function byReference(type: SchemaType, fs: Files, given: readonly string[], near: readonly string[]): Find {
   const byId = byDefinition(type, fs, [...given, ...near], given.length);
   return (name, importer, text) => {
     const folder = dirname(importer);

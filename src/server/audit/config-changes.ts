@@ -1,6 +1,6 @@
 /** Changes of configs and quotas. */
-import { LOG_LEVELS } from '../../base/index.ts';
-import { clientMetricsConfigs, groupConfigs, HIDDEN, isSecretConfig, topicConfigs } from '../../config/index.ts';
+import { HIDDEN, LOG_LEVELS } from '../../base/index.ts';
+import { clientMetricsConfigs, groupConfigs, isSecretConfig, topicConfigs } from '../../config/index.ts';
 import { ConfigResourceType } from '../../metadata/index.ts';
 import { AlterClientQuotas, AlterConfigs, IncrementalAlterConfigs } from '../../wire/messages/index.ts';
 import { changesOf, codesBy, nameOfCode, type Change, type ChangeReader, type Result } from './change.ts';

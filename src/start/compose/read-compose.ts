@@ -24,6 +24,7 @@ import {
 import { checkKeys, refuseIncomplete, refuseWithoutBroker } from './refusals.ts';
 import { reportOf, type ComposeReport } from './report.ts';
 import { groupServices, isActive } from './service-groups.ts';
+import { isInside } from '../../base/index.ts';
 
 export interface Composition {
   readonly clusters: readonly [ComposeCluster, ...ComposeCluster[]];
@@ -44,13 +45,17 @@ export interface Composition {
 /** Rejects with UnusableConfigError. */
 export async function readCompose(options: ComposeOptions, environment: Variables): Promise<Composition> {
   const { compose: named, withServices } = options;
-  const ofNamed = readProject(named, environment);
+  const limit = options.origins?.get('compose')?.repository;
+  const unread = new Set<string>();
+  const mayRead = limit && ((path: string): boolean => limit.contains(path) || !unread.add(path));
+  const ofNamed = readProject(named, environment, limit);
   const usualFiles = filesWithoutFlag(named[0] ?? '', ofNamed.variables);
   // With other files than `docker compose up` has, Compose would replace the developer's containers.
   const files = withServices === true && named.length === 1 ? usualFiles : named;
-  const project = files.length === named.length ? ofNamed : readProject(files, environment);
+  const project = files.length === named.length ? ofNamed : readProject(files, environment, limit);
+  const services = project.services.map((each) => ({ ...each, mayRead }));
   const { active = [], inactive = [] } = Object.groupBy(
-    await withTraces(options.port === 0 ? project.services.map(withFreePorts) : project.services),
+    await withTraces(options.port === 0 ? services.map(withFreePorts) : services),
     (each) => (isActive(each, project.variables) ? 'active' : 'inactive'),
   );
   refuseIncomplete(active);
@@ -81,6 +86,14 @@ export async function readCompose(options: ComposeOptions, environment: Variable
         'an env_file of several services names the broker, which a container cannot reach; if this one needs Kafka, give it depends_on',
       );
   for (const each of new Set([...ofKafka, ...groups.dependent])) checkKeys(each, notes);
+  for (const each of ofKafka)
+    for (const mount of each.mounts.values())
+      if ('path' in mount && unread.values().some((path) => isInside(path, mount.path)))
+        note(
+          notes,
+          each,
+          `files outside the repository are not read through ${mount.path}. To allow that, use the flag --compose`,
+        );
   return {
     clusters: clusters as [(typeof clusters)[number], ...typeof clusters],
     async initialize(targets) {
@@ -97,7 +110,9 @@ export async function readCompose(options: ComposeOptions, environment: Variable
         [...ofKafka, ...(withServices ? independent : [])].some((each) => each.name === name),
       ),
       mounted: ofKafka.flatMap(({ mounts }) =>
-        [...mounts.values()].flatMap((each) => ('path' in each ? each.path : [])),
+        [...mounts.values()].flatMap((each) =>
+          'path' in each && limit?.contains(each.path) !== false ? each.path : [],
+        ),
       ),
     },
     others: {

@@ -182,7 +182,12 @@ export function readBroker(
   const usable = withOneForHost(complete);
   const onHost = withAddresses(jaas.properties, usable);
   notes.push(...dropTokenChecks(onHost, usable));
-  for (const [name, path] of onHost) if (STORE.test(name)) onHost.set(name, pathOnHost(service, path) ?? path);
+  for (const [name, path] of [...onHost].filter(([each]) => STORE.test(each))) {
+    const mounted = pathOnHost(service, path);
+    // A path of the container names another file on this machine.
+    if (mounted === undefined && service.mayRead !== undefined) onHost.delete(name);
+    else onHost.set(name, mounted ?? path);
+  }
   for (const name of OF_CONTAINER) onHost.delete(name);
   const served = new Set(inContainer.map(({ port }) => port));
   return {

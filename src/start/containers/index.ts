@@ -3,10 +3,9 @@ import { once } from 'node:events';
 import { createServer, ServerResponse, type IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { basename, join } from 'node:path';
-import { messageOf, renewPrivateFolder, systemClock, within } from '../../base/index.ts';
+import { messageOf, PrivateFolder, systemClock, within } from '../../base/index.ts';
 import { loadInterpreter } from '../compose/index.ts';
 import type { ContainersEvent } from '../launch/index.ts';
-import { temporaryFolder } from '../process/index.ts';
 import { Daemon } from './api/daemon.ts';
 import { findEngine, PROPERTIES_FILE, testcontainersProperties } from './api/engine.ts';
 import { Exchange } from './api/exchange.ts';
@@ -27,8 +26,7 @@ export async function serveContainers(options: BrokersOptions & { readonly kafka
   // Brokers would read the JAAS file that it names.
   delete process.env['KAFKA_OPTS'];
   const [found, interpreter] = await Promise.all([findEngine(process.env), loadInterpreter()]);
-  const folder = temporaryFolder();
-  renewPrivateFolder(folder);
+  const folder = PrivateFolder.temporary().create().path;
   const isWindows = process.platform === 'win32';
   const socket = isWindows ? `//./pipe/${basename(folder)}` : join(folder, 'docker.sock');
   const print = (line: string): void => void process.stderr.write(`ottla: ${line}\n`);

@@ -5,6 +5,7 @@ import {
   isLoopback,
   systemClock,
   systemRandom,
+  writeNamedFile,
   type FileSystem,
   type Logger,
 } from '../../base/index.ts';
@@ -124,7 +125,7 @@ export class ImageStart {
 
   /** Writes the configs for scripts that call `kafka-storage format`. Throws FileError. */
   writeProperties(path: string): void {
-    diskFileSystem.replaceFile(path, propertiesText(this.#given));
+    writeNamedFile(path, propertiesText(this.#given), { isPrivate: true });
   }
 
   /** Rejects with UnusableConfigError. */

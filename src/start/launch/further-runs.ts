@@ -2,6 +2,7 @@
 import { constants } from 'node:os';
 import { shellWord } from '../../base/index.ts';
 import { UserCommand } from '../process/index.ts';
+import { withHiddenSecrets } from '../settings/index.ts';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
 
@@ -33,7 +34,7 @@ export class FurtherRuns {
   commandLine(dropped: readonly string[], added: readonly string[]): string {
     const isDropped = (flag = ''): boolean =>
       [...dropped, 'cell', 'counts-folder'].includes(/^--(.*)/s.exec(flag)?.[1] ?? '');
-    const given = this.#own.slice(1);
+    const given = withHiddenSecrets(this.#own.slice(1));
     const kept = given.filter((word, at) => !isDropped(word.startsWith('-') ? word.split('=')[0] : given[at - 1]));
     // A package manager has put the command on the path only for this run.
     const program = /\bottla\b/.test(process.env['npm_lifecycle_script'] ?? '')

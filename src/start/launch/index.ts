@@ -1,5 +1,4 @@
 /** Starts nodes: a plan says what to start, a runner starts it, and one ending follows. The test kit uses the same planner. */
-export { clientVariables } from './ending/client-variables.ts';
 export { listenForBrowsers } from './ending/start-console.ts';
 export { DEFAULT_PROXY_PORT, listenForCallers, startProxy } from './ending/start-proxy.ts';
 export { hasContents, readStart, type Start } from './plan/read-start.ts';
@@ -9,7 +8,7 @@ export { launch } from './launch.ts';
 export { serveRequests } from './on-request/serve-requests.ts';
 export { printOverrideFile, readContainerPlan } from './plan/compose-plan.ts';
 export { foldersOnDisk, withPorts, withPortsOf, type Plan } from './plan/plan.ts';
-export { hasPassword, signInBy } from './plan/sign-in-ways.ts';
+export { signInBy } from './plan/sign-in-ways.ts';
 export { signInOf, type Proof, type SignIn, type SignInWishes } from './plan/sign-in.ts';
 export { completeOptions, prepareStart, readStartPlan, type StartPlan } from './plan/start-plan.ts';
 export { surroundingRun, withCellOfRun, type SurroundingRun, type TestBrokerReport } from './plan/test-brokers.ts';

@@ -1,26 +1,22 @@
-import { DETACHED_VARIABLE } from '../project/index.ts';
+import {
+  DETACHED_VARIABLE,
+  filesOfContents,
+  joinProject,
+  registerDetached,
+  registerForeground,
+  releaseCaller,
+  withOccupant,
+} from '../project/index.ts';
 import { bootId, bootTimeMs, openFileLimit, systemClock, systemRandom } from '../../base/index.ts';
 import { useLightHttpClasses } from '../../adapters/http/index.ts';
-import { readComposePlan } from './plan/compose-plan.ts';
+import { askedInputs, readComposePlan } from './plan/compose-plan.ts';
 import { openImage } from '../image/index.ts';
 import { finishStart } from './ending/finish-start.ts';
 import type { ReadyEvent } from './ending/ready-event.ts';
-import { readyOutput } from './ending/ready-message.ts';
-import { withKeptPorts } from './project/kept-ports.ts';
-import { refuseShorterRetention } from './project/retention.ts';
-import { serveDiagnosis } from './project/serve-diagnosis.ts';
+import { readyMessage, readyOutput } from './ending/ready-message.ts';
 import type { Start } from './plan/read-start.ts';
 import { prepareStart, readStartPlan, type StartPlan } from './plan/start-plan.ts';
 import { exitWith, isUserError, openLog, Stopping } from '../process/index.ts';
-import { filesOfContents } from './project/inputs.ts';
-import { withOccupant } from './project/occupant.ts';
-import {
-  dataFoldersOf,
-  joinProject,
-  recordReady,
-  registerDetached,
-  registerForeground,
-} from './project/project-start.ts';
 import { runComposed } from './runners/composed.ts';
 import { runControlled } from './runners/controlled.ts';
 import { runInChildren } from './runners/in-children.ts';
@@ -28,6 +24,10 @@ import { runInProcess } from './runners/in-process.ts';
 import { removeSecretsFile } from './runners/secrets-file.ts';
 import { findSupervisor } from './runners/supervisor.ts';
 import type { Host, Running, RunningBrokers, TestKit } from './runners/running.ts';
+import { refuseShorterRetention, storeRetention } from './plan/retention.ts';
+import { withKeptPorts } from './plan/kept-ports.ts';
+import { dataFoldersOf, projectServiceOf } from './ending/project-service.ts';
+import { serveDiagnosis } from './runners/serve-diagnosis.ts';
 
 /**
  * Runs a broker, a controller or a local cluster until the process is stopped.
@@ -57,7 +57,9 @@ export async function launch(
     const files = filesOfContents(contents);
     const registers = options.check !== true;
     let registration =
-      registers && options.detach === true ? await registerDetached(options, stopping, files) : undefined;
+      registers && options.detach === true
+        ? await registerDetached(options, stopping, () => askedInputs(options, files))
+        : undefined;
     // `ottla run --compose` waits for this start. Other starts register after their ready message, which then comes earlier.
     if (registers && options.compose !== undefined) registration ??= await registerForeground(options, stopping);
     const container = options.image === undefined ? undefined : openImage(options, process.env, logger);
@@ -66,7 +68,7 @@ export async function launch(
     const planned = await (options.mode === 'compose'
       ? readComposePlan(options, input)
       : readStartPlan(options, input));
-    await refuseShorterRetention(planned);
+    if (supervisor === undefined) await refuseShorterRetention(planned);
     if (options.check === true) return;
     const plan = await withKeptPorts(planned, logger);
     registration?.planned(dataFoldersOf(plan));
@@ -91,6 +93,7 @@ export async function launch(
       isSupervised: supervisor !== undefined,
     };
     const running = await run(plan, host);
+    if (supervisor === undefined) storeRetention(plan);
     let ready: ReadyEvent | undefined;
     await finishStart(plan, running, host, supervisor, (event) => {
       if (onReady !== undefined && 'brokers' in running) return onReady(plan, running, stopping, event);
@@ -100,7 +103,8 @@ export async function launch(
     if (ready === undefined || stopping.isRequested) return;
     if ('brokers' in running) registration ??= await registerForeground(options, stopping);
     const diagnosis = 'brokers' in running && running.diagnosis ? await serveDiagnosis(running.diagnosis) : undefined;
-    if (registration !== undefined) recordReady(registration, options, { plan, running, ready, diagnosis, files });
+    registration?.ready(projectServiceOf(options, { plan, running, ready, diagnosis, files }), dataFoldersOf(plan));
+    if (options.detach === true) releaseCaller(readyMessage(ready));
   } catch (error) {
     if (!isUserError(error)) throw error;
     exitWith(await withOccupant(error, options));

@@ -1,6 +1,6 @@
 /** `ottla run --matrix`: one run for each cell, one after the other. */
 import { extname, join } from 'node:path';
-import { diskFileSystem, readFileIfThere, systemClock } from '../../base/index.ts';
+import { diskFileSystem, PrivateFolder, readFileIfThere, systemClock } from '../../base/index.ts';
 import {
   cellsOf,
   settingsOfCell,
@@ -9,7 +9,6 @@ import {
   type Matrix,
   type StartOptions,
 } from '../settings/index.ts';
-import { temporaryFolder } from '../process/index.ts';
 import { FurtherRuns } from './further-runs.ts';
 
 export interface CellResult {
@@ -61,8 +60,7 @@ export async function runMatrix(
   words: readonly string[],
 ): Promise<{ readonly results: readonly CellResult[]; readonly received: NodeJS.Signals | undefined }> {
   const runs = new FurtherRuns(words, countsFolder);
-  const folder = temporaryFolder();
-  diskFileSystem.makeDirectory(folder);
+  const folder = PrivateFolder.temporary().create().path;
   const cells = cellsOf(matrix);
   const names = fileNamesOf(cells);
   const results: CellResult[] = [];

@@ -1,7 +1,6 @@
 /** `ottla run --repeat` */
-import { diskFileSystem, readFileIfThere } from '../../base/index.ts';
+import { diskFileSystem, PrivateFolder, readFileIfThere } from '../../base/index.ts';
 import { MAX_TURBULENCE_SEED, type StartOptions } from '../settings/index.ts';
-import { temporaryFolder } from '../process/index.ts';
 import { FurtherRuns } from './further-runs.ts';
 import { commandOfCell } from './matrix.ts';
 
@@ -14,8 +13,7 @@ export async function repeatRuns(
   words: readonly string[],
 ): Promise<void> {
   const runs = new FurtherRuns(words, countsFolder);
-  const folder = temporaryFolder();
-  diskFileSystem.makeDirectory(folder);
+  const folder = PrivateFolder.temporary().create().path;
   const withFindings: string[] = [];
   for (let i = 0; i < times; i++) {
     const seed = turbulence === undefined ? undefined : (turbulence + i) % (MAX_TURBULENCE_SEED + 1);

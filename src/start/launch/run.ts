@@ -1,13 +1,6 @@
 /** `ottla run`: a start whose ending runs a command of the user. */
-import { diskFileSystem, silentLogger } from '../../base/index.ts';
-import {
-  clientVariables,
-  listenersOf,
-  runAddresses,
-  withOwnVariables,
-  type ClientAddresses,
-  type Listeners,
-} from './ending/client-variables.ts';
+import type { Listeners } from '../clients/index.ts';
+import { PrivateFolder, silentLogger } from '../../base/index.ts';
 import { openEvidence, saveEvidence } from './ending/evidence.ts';
 import { readyMessage } from './ending/ready-message.ts';
 import { reportTurbulence } from './ending/report-turbulence.ts';
@@ -15,10 +8,13 @@ import type { Start } from './plan/read-start.ts';
 import { startContainersServer, withContainers } from './containers-server.ts';
 import { launch } from './launch.ts';
 import type { StartOptions } from '../settings/index.ts';
-import { exitWith, isUserError, isVerbose, Stopping, temporaryFolder, UserCommand } from '../process/index.ts';
-import { endFaults, needsFreePorts, runningCompose } from './project/running-compose.ts';
+import { exitWith, isUserError, isVerbose, Stopping, UserCommand } from '../process/index.ts';
 import type { TestKit } from './runners/running.ts';
 import { readTestBrokerReports, RUN_VARIABLE, type SurroundingRun } from './plan/test-brokers.ts';
+import { endFaults, needsFreePorts, runningCompose } from './running-compose.ts';
+import { projectClients } from '../project/index.ts';
+import { clientSettingsOf, listenersOf } from './ending/client-settings.ts';
+import { clientVariables, withOwnVariables, type ClientSettings } from '../clients/index.ts';
 
 /** Variables of the command, which the broker would read as its own configs. */
 const OF_APPLICATION = /^(KAFKA_|SCHEMA_REGISTRY_|CLUSTER_ID$)/;
@@ -49,15 +45,22 @@ async function run(start: Start, words: readonly string[], testKit: TestKit): Pr
   const containers = given.containers && (await startContainersServer(given, outer));
   const env = { ...outer, ...containers?.variables };
   if (service !== undefined)
-    return new Stopping(silentLogger, true).follow(startCommand(words, given, env, service), async (code) => {
-      await containers?.stop();
-      return endFaults(service).then(() => code);
-    });
+    return new Stopping(silentLogger, true).follow(
+      startCommand(words, given, env, {
+        listeners: service.listeners,
+        registries: service.registries,
+        ...projectClients(service),
+      }),
+      async (code) => {
+        await containers?.stop();
+        return endFaults(service).then(() => code);
+      },
+    );
   const { evidence } = given;
   const options = {
     ...given,
     ...(isOfFile && (await needsFreePorts(given)) && { port: 0 as const }),
-    ...(evidence !== undefined && { copyLog: openEvidence(evidence) }),
+    ...(evidence !== undefined && { copyLog: openEvidence(evidence, containers !== undefined) }),
   };
   await launch({ ...start, options }, testKit, (plan, running, stopping, ready) => {
     // Standard output belongs to the command.
@@ -65,7 +68,7 @@ async function run(start: Start, words: readonly string[], testKit: TestKit): Pr
     else for (const line of ready.compose?.lines ?? []) process.stderr.write(`ottla: ${line}\n`);
     const report = running.watchFindings?.(options, running.further);
     const command = startCommand(words, options, env, {
-      ...runAddresses(plan, running),
+      ...clientSettingsOf(plan, running),
       ...listenersOf(running),
     });
     stopping.follow(command, async (code) => {
@@ -79,8 +82,7 @@ async function run(start: Start, words: readonly string[], testKit: TestKit): Pr
 
 /** Its folder gets the reports of the brokers which the command starts. */
 function surroundingOf({ as, strict, turbulence, cell, countsFolder }: StartOptions): SurroundingRun {
-  const folder = temporaryFolder();
-  diskFileSystem.makeDirectory(folder);
+  const folder = PrivateFolder.temporary().create().path;
   return { folder, as, strict, turbulence, cell, countsFolder };
 }
 
@@ -88,7 +90,7 @@ function startCommand(
   words: readonly string[],
   { compose, port, clientVariables: setsVariables = true }: StartOptions,
   inherited: NodeJS.ProcessEnv,
-  addresses: ClientAddresses & Listeners,
+  addresses: ClientSettings & Listeners,
 ): UserCommand {
   const ours = clientVariables(inherited, addresses);
   const { variables, warnings } =

@@ -2,5 +2,4 @@
 export { consoleLogger, LOG_FORMATS, isVerbose, openLog, type LogOptions } from './open-log.ts';
 export { adviceOn, errorLines, exitWith, isUserError, printError } from './print-error.ts';
 export { Stopping, type Stoppable } from './stopping.ts';
-export { temporaryFolder } from './temporary-folder.ts';
 export { UserCommand } from './user-command.ts';

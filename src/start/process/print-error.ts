@@ -60,6 +60,7 @@ const USER_ERRORS = [
   'ListenError',
   'ClusterStartError',
   'FileError',
+  'ForeignFileError',
   'ContentsError',
   'ProjectError',
 ];

@@ -7,12 +7,16 @@ export {
   checkDefaultCluster,
   DEFAULT_BROKER,
   ownCluster,
-  PROJECT_VARIABLE,
+  projectClients,
   ProjectError,
   projectOfVariables,
   projectVariable,
 } from './unnamed-cluster.ts';
 export { differences, DIGEST, type Inputs } from './differences.ts';
-export { register, unlessFileError, unlessUnwritable, type Registration } from './registration.ts';
+export { type Registration } from './registration.ts';
 export { untilStopped } from './stopping.ts';
 export { wipeData } from './wipe.ts';
+export { isOfProject, joinProject, registerDetached, registerForeground, releaseCaller } from './starting.ts';
+export { filesOfContents, flagInputs } from './inputs.ts';
+export { withOccupant } from './occupant.ts';
+export { inputsOf } from './inputs.ts';

@@ -1,15 +1,15 @@
 /** The files of one project in the state folder. Its broker runs as long as it holds the lock, so a kill or a reboot leaves nothing to clean up. */
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import {
   diskFileSystem,
   holdProcess,
   isFileError,
-  replaceWithoutSync,
+  PrivateFolder,
   sleep,
   systemClock,
   type DirectoryLock,
 } from '../../base/index.ts';
-import { movedTo, type ProjectRecord } from './record.ts';
+import { recordAt, withRelativePaths, type ProjectRecord } from './record.ts';
 
 /** A broker looks for a request to stop, and at its record, at this interval, ms. */
 export const WATCH_MS = 200;
@@ -17,6 +17,7 @@ export const WATCH_MS = 200;
 /** Set for the processes of a detached start, to the file in the project's state folder that gets their stderr. */
 export const DETACHED_VARIABLE = 'OTTLA_DETACHED';
 
+const LOG = 'log';
 const RECORD = 'record.json';
 /** Renamed to request a stop, because a full disk may have no room for a new file. */
 const SPARE = 'spare';
@@ -44,7 +45,7 @@ export function namesIn(folder: string): string[] {
 
 /** Undefined if another process holds the lock. */
 function tryLock(folder: string): DirectoryLock | undefined {
-  diskFileSystem.makeDirectory(folder);
+  new PrivateFolder(folder).create();
   try {
     return diskFileSystem.lock(folder);
   } catch (error) {
@@ -57,24 +58,31 @@ function tryLock(folder: string): DirectoryLock | undefined {
 export class Project {
   /** The private folder with the record, the locks and the log. */
   readonly state: string;
+  readonly #files: PrivateFolder;
   readonly #folder: string | undefined;
   #lock: DirectoryLock | undefined;
 
   /** @param folder where the project is now, if that is known */
   constructor(state: string, folder?: string) {
     this.state = state;
+    this.#files = new PrivateFolder(state);
     this.#folder = folder;
   }
 
   get logPath(): string {
-    return join(this.state, 'log');
+    return this.#files.pathOf(LOG);
+  }
+
+  /** Makes the output of a detached start the log of the project. */
+  continueLog(path: string): void {
+    this.#files.continueLog(basename(path), LOG);
   }
 
   /** Undefined also after a power loss has cut the file, and if HOME names the folder of another user. */
   read(): ProjectRecord | undefined {
     try {
       const record = JSON.parse(diskFileSystem.readFile(join(this.state, RECORD)).toString()) as ProjectRecord;
-      return movedTo(record, this.#folder ?? record.folder);
+      return recordAt(record, this.#folder ?? record.folder);
     } catch {
       return undefined;
     }
@@ -82,8 +90,8 @@ export class Project {
 
   /** Needs the lock. No sync, because that would slow the start. */
   write(record: ProjectRecord): void {
-    replaceWithoutSync(join(this.state, RECORD), JSON.stringify(record));
-    diskFileSystem.open(join(this.state, SPARE), { create: true }).close();
+    this.#files.write(RECORD, JSON.stringify(withRelativePaths(record)));
+    this.#files.touch(SPARE);
   }
 
   /** The record of the broker that is starting or running. */
@@ -118,24 +126,20 @@ export class Project {
   /** Unlike a signal, a file cannot reach another process, and stops cleanly on Windows too. */
   requestStop(record: ProjectRecord): void {
     try {
-      diskFileSystem.rename(join(this.state, SPARE), this.#stopPath(record));
+      this.#files.rename(SPARE, stopFile(record));
     } catch {
       // Another request was faster.
-      diskFileSystem.open(this.#stopPath(record), { create: true }).close();
+      this.#files.touch(stopFile(record));
     }
   }
 
   isStopRequested(record: ProjectRecord): boolean {
-    return exists(this.#stopPath(record));
+    return exists(this.#files.pathOf(stopFile(record)));
   }
 
   /** A broker does this at a clean end, which it can report in no other way on a full disk. */
   removeStopRequest(record: ProjectRecord): void {
-    diskFileSystem.remove(this.#stopPath(record));
-  }
-
-  #stopPath({ pid, startedMs }: ProjectRecord): string {
-    return join(this.state, `stop-${pid}-${startedMs}`);
+    this.#files.remove(stopFile(record));
   }
 
   #hasBrokers(): boolean {
@@ -156,6 +160,8 @@ export class Project {
     }
   }
 }
+
+const stopFile = ({ pid, startedMs }: ProjectRecord): string => `stop-${pid}-${startedMs}`;
 
 /** The garbage collector would release a lock of SQLite. */
 const kept: DirectoryLock[] = [];

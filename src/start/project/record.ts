@@ -1,4 +1,6 @@
 /** What `ottla start` leaves in the user's state folder for the other commands. */
+import { isInside } from '../../base/index.ts';
+import { relative, resolve } from 'node:path';
 
 interface Address {
   readonly host: string;
@@ -34,7 +36,8 @@ export interface StartCall {
 
 /** What a start has opened. */
 export interface ProjectService {
-  readonly readyMessage: string;
+  /** Has absolute paths, so it is dropped when the project moves. */
+  readonly readyMessage?: string | undefined;
   /** Empty for a node without a broker. */
   readonly bootstrapServers: string;
   readonly clusterId?: string | undefined;
@@ -45,7 +48,7 @@ export interface ProjectService {
   readonly controlToken?: string | undefined;
   readonly metricsUrls?: readonly string[];
   readonly ports?: KeptPorts;
-  /** The topic configs by which the brokers delete records. */
+  /** Written up to release 0.8: the topic configs by which the brokers delete records. The data folders have them now. */
   readonly retention?: Readonly<Record<string, string>>;
   readonly diagnosis?: DiagnosisEndpoint | undefined;
   readonly secureFolder?: string | undefined;
@@ -79,10 +82,33 @@ export interface ProjectRecord {
   readonly exitCode?: number | undefined;
 }
 
-/** Changes each path in the project's former folder. */
-export function movedTo(record: ProjectRecord, folder: string): ProjectRecord {
-  if (folder === record.folder) return record;
-  const inJson = (path: string): string => JSON.stringify(path).slice(1, -1);
-  const former = new RegExp(`(?<=[" '])${RegExp.escape(inJson(record.folder))}(?=["/\\\\])`, 'g');
-  return JSON.parse(JSON.stringify(record).replace(former, () => inJson(folder))) as ProjectRecord;
+function withPaths(record: ProjectRecord, change: (path: string) => string): ProjectRecord {
+  const { dataFolders, folderIds = {}, service } = record;
+  const { nodeFiles = [], secureFolder } = service ?? {};
+  return {
+    ...record,
+    dataFolders: dataFolders.map(change),
+    folderIds: Object.fromEntries(Object.entries(folderIds).map(([path, id]) => [change(path), id])),
+    service: service && {
+      ...service,
+      nodeFiles: nodeFiles.map(change),
+      secureFolder: secureFolder && change(secureFolder),
+    },
+  };
+}
+
+/** Relative if it is in the project, so that it stays true when the project moves. */
+export const pathInProject = (folder: string, path: string): string =>
+  isInside(path, folder) ? relative(folder, path) || '.' : path;
+
+/** The form in the file. */
+export const withRelativePaths = (record: ProjectRecord): ProjectRecord =>
+  withPaths(record, (path) => pathInProject(record.folder, resolve(record.folder, path)));
+
+/** The record with absolute paths, for a project that is now in this folder. */
+export function recordAt(record: ProjectRecord, folder: string): ProjectRecord {
+  const moved = withPaths(withRelativePaths(record), (path) => resolve(folder, path));
+  return folder === record.folder
+    ? moved
+    : { ...moved, folder, service: moved.service && { ...moved.service, readyMessage: undefined } };
 }

@@ -1,9 +1,10 @@
 /** Makes this process the broker of its project. */
-import { isAbsolute, join } from 'node:path';
-import { diskFileSystem, every, folderId, isFileError, isInside, realPath, systemClock } from '../../base/index.ts';
+import { isAbsolute } from 'node:path';
+import { every, folderId, ForeignFileError, isFileError, isInside, realPath, systemClock } from '../../base/index.ts';
 import { differences, type Inputs } from './differences.ts';
-import { exists, namesIn, WATCH_MS, type Project } from './project.ts';
-import { movedTo, type ProjectRecord, type ProjectService, type StartCall } from './record.ts';
+import { exists, WATCH_MS, type Project } from './project.ts';
+import { recordAt, type ProjectRecord, type ProjectService, type StartCall } from './record.ts';
+import { readStoredClients, writeClients } from '../clients/index.ts';
 
 /**
  * Undefined if a process of the project is left. Rejects with FileError.
@@ -71,9 +72,8 @@ export class Registration {
     const folder = realPath('.');
     const isMoved = folder !== this.#record.folder && isAbsolute(folder);
     if (isMoved) {
-      const before = this.#record.service?.secureFolder;
-      this.#record = movedTo(this.#record, folder);
-      moveClientSettings(before, this.#record.service?.secureFolder);
+      this.#record = recordAt(this.#record, folder);
+      printClientFiles(this.#record.service?.secureFolder);
     }
     if (this.#isRecorded()) return isMoved ? this.#change({}) : undefined;
     this.#isClaiming = true;
@@ -94,24 +94,17 @@ export class Registration {
   }
 }
 
-/** The files of `--secure` name each other by absolute paths. Throws FileError. */
-function moveClientSettings(before: string | undefined, now: string | undefined): void {
-  if (before === undefined || now === undefined || now === before) return;
-  for (const path of namesIn(now).map((name) => join(now, name))) {
-    const text = diskFileSystem.info(path)?.isDirectory ? '' : diskFileSystem.readFile(path).toString();
-    if (text.includes(before))
-      diskFileSystem.replaceFile(
-        path,
-        text.replaceAll(before, () => now),
-      );
-  }
+/** The files of `--secure` name each other by absolute paths. Throws as SharedFolder does. */
+function printClientFiles(folder: string | undefined): void {
+  const stored = folder === undefined ? undefined : readStoredClients(folder);
+  if (folder !== undefined && stored !== undefined) writeClients(folder, stored);
 }
 
 export function unlessFileError(error: unknown): undefined {
-  if (!isFileError(error)) throw error;
+  if (!isFileError(error) && !(error instanceof ForeignFileError)) throw error;
 }
 
-export function unlessUnwritable(step: () => void): void {
+function unlessUnwritable(step: () => void): void {
   try {
     step();
   } catch (error) {

@@ -1,6 +1,6 @@
 /** Deletes data folders, but only those that Ottla has created and that have nothing else. */
 import { join } from 'node:path';
-import { diskFileSystem as fs, folderId, GIT_IGNORE, isFileError, readFileIfThere } from '../../base/index.ts';
+import { diskFileSystem as fs, folderId, GIT_IGNORE, isFileError, isLink, readFileIfThere } from '../../base/index.ts';
 import { isPartitionFile, ownNamesIn } from '../../storage/index.ts';
 import { allProjects } from './finding.ts';
 import type { Project } from './project.ts';
@@ -59,10 +59,21 @@ function wipeFolders(folders: readonly string[], say: Say): void {
       : `Deleting all topics, records, schemas, groups and users in ${existing.join(', ')}`,
   );
   // Renamed first, so that no start finds half of the data after a kill. The next wipe removes what is left.
-  const doomed = (folder: string): string => `${folder}.ottla-wiped`;
-  for (const folder of folders) fs.removeTree(doomed(folder));
-  for (const folder of existing) if (fs.info(folder) !== undefined) fs.rename(folder, doomed(folder));
-  for (const folder of folders) fs.removeTree(doomed(folder));
+  for (const folder of folders) removeWiped(folder);
+  for (const folder of existing) if (fs.info(folder) !== undefined) fs.rename(folder, wipedPath(folder));
+  for (const folder of folders) removeWiped(folder);
+}
+
+const wipedPath = (folder: string): string => `${folder}.ottla-wiped`;
+
+/** The file that shows the folder to be Ottla's goes last. */
+function removeWiped(folder: string): void {
+  const path = wipedPath(folder);
+  if (!isLink(path) && fs.info(path) === undefined) return;
+  const names = !isLink(path) && fs.info(path)?.isDirectory === true ? fs.list(path) : undefined;
+  if (names === undefined || (names.length > 0 && !isCreated(path))) refuseFile(path);
+  for (const name of names ?? []) if (name !== GIT_IGNORE.name) fs.removeTree(join(path, name));
+  fs.removeTree(path);
 }
 
 /**

@@ -4,17 +4,22 @@ import { propertiesOf } from '../../input/index.ts';
 import type { ClusterSettings, Contents } from '../../operations/target/index.ts';
 import { imitationConfigs } from '../../server/index.ts';
 import { CLUSTER_FLAGS, longFlag, type ClusterFlagName } from './cluster-flags.ts';
-import { SUPER_USER, type Caller, type SignInWay, type StartFlags } from './start-options.ts';
+import { namesData, SUPER_USER, type Caller, type Origin, type SignInWay, type StartFlags } from './start-options.ts';
+
+/** Under this key, the `cluster` of a file has the origin of each setting. */
+export const ORIGINS: unique symbol = Symbol('origins');
+export type Origins = ReadonlyMap<string, Origin>;
+
+export const originsOf = (cluster: ClusterSettings): Origins =>
+  (Reflect.get(cluster, ORIGINS) as Origins | undefined) ?? new Map();
 
 /** That of a later file takes precedence. */
 export function clusterOf(contents: readonly Contents[]): ClusterSettings {
   const all = contents.flatMap(({ cluster }) => cluster ?? []);
   const configs = all.map(({ config }) => config).filter((each) => each !== undefined);
-  return Object.assign(
-    {},
-    ...all,
-    configs.length > 0 && { config: Object.assign({}, ...configs) as object },
-  ) as ClusterSettings;
+  return Object.assign({}, ...all, configs.length > 0 && { config: Object.assign({}, ...configs) as object }, {
+    [ORIGINS]: new Map(all.flatMap((each) => [...originsOf(each)])),
+  }) as ClusterSettings;
 }
 
 /** The settings of a file, for a start that has chosen its way of signing in itself. */
@@ -52,15 +57,11 @@ const REPLACED_BY: Readonly<Partial<Record<ClusterFlagName, (flags: StartFlags) 
   consolePort: (flags) => (flags.console === false ? true : undefined),
 };
 
-function namesData({ dataDir, memory, from, config }: StartFlags): unknown {
-  return dataDir ?? memory ?? from ?? config?.get('log.dirs') ?? config?.get('log.dir');
-}
-
 /** Their flags can only turn them off. */
 const ON_BY_DEFAULT: readonly string[] = ['metrics', 'schemaRegistry', 'console'];
 
 /** The value that the flag would have. Undefined for the default. */
-function flagValue(name: ClusterFlagName, value: unknown, isForTests: boolean): unknown {
+function valueAsFlag(name: ClusterFlagName, value: unknown, isForTests: boolean): unknown {
   const { kind, isPlace } = CLUSTER_FLAGS[name];
   if (kind === 'boolean' && value === ON_BY_DEFAULT.includes(name)) return undefined;
   if (isPlace && isForTests && value !== 'auto') return { proxyPort: 0, remoteStorage: 'memory' }[name as string];
@@ -95,7 +96,7 @@ export function withCluster(flags: StartFlags, cluster: ClusterSettings, caller:
   const displaced: ClusterFlagName[] = [];
   for (const [name, stated] of Object.entries(cluster) as [ClusterFlagName, unknown][]) {
     const value =
-      stated === undefined ? undefined : name === 'config' ? configsOf(cluster) : flagValue(name, stated, isForTests);
+      stated === undefined ? undefined : name === 'config' ? configsOf(cluster) : valueAsFlag(name, stated, isForTests);
     const isGiven = ON_BY_DEFAULT.includes(name) ? flags[name] === false : flags[name] !== undefined;
     const isInConfig = name === 'strict' && flags.config?.has(imitationConfigs.strict) === true;
     if (value === undefined || isInConfig || (isGiven && name !== 'config')) continue;

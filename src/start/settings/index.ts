@@ -68,3 +68,15 @@ export {
   ZOOKEEPER,
   type StartSettings,
 } from './start-settings.ts';
+export {
+  configKey,
+  configSettings,
+  dataFolderSettings,
+  opensBeyondLoopback,
+  refuseBeyondRepository,
+  type RepositorySetting,
+} from './repository-rights.ts';
+export { BROKER_FILE, readBrokerFile, SECURE_LISTENERS } from './broker-file.ts';
+export { ORIGINS } from './cluster-settings.ts';
+export type { Origin } from './start-options.ts';
+export { flagValue, typedConfigValue, withHiddenSecrets } from './secret-flags.ts';

@@ -1,6 +1,6 @@
 /** The axes of `ottla run --matrix`, and what one cell means for a start. */
 import { similarNames } from '../../base/index.ts';
-import { brokerConfigs, definitionOf, IMITATED_RELEASE, valueProblems } from '../../config/index.ts';
+import { brokerConfigs, definitionOf, IMITATED_RELEASE, isSecretConfig, valueProblems } from '../../config/index.ts';
 import { imitationConfigs, RELEASES } from '../../server/index.ts';
 import type { Contents } from '../../operations/target/index.ts';
 import { MAX_BROKERS } from './cluster-flags.ts';
@@ -35,6 +35,7 @@ export function axisProblem(axis: string, values: readonly string[]): string | u
     const [similar] = similarNames(axis, [...CHOICES.keys(), imitationConfigs.strict, ...brokerConfigs.keys()]);
     return `${axis} is no axis: there are as, brokers, sign-in and the broker configs${similar === undefined ? '' : `; a similar name is ${similar}`}`;
   }
+  if (isSecretConfig(axis)) return `${axis} is no axis, because the reports would show its values`;
   return values.flatMap((value) => valueProblems(new Map([[axis, value]])))[0]?.message;
 }
 

@@ -2,9 +2,9 @@
 import { UnusableConfigError } from '../../broker/index.ts';
 import { metricsConfigs } from '../../metrics/index.ts';
 import { registryConfigs } from '../../schemas/registry/index.ts';
-import { isVerbose, temporaryFolder } from '../process/index.ts';
+import { isVerbose } from '../process/index.ts';
 import type { Contents } from '../../operations/target/index.ts';
-import { clusterOf, withCluster, withoutSignIn } from './cluster-settings.ts';
+import { clusterOf, originsOf, withCluster, withoutSignIn } from './cluster-settings.ts';
 import {
   LOCAL_CONTROL,
   wordsOf,
@@ -13,6 +13,8 @@ import {
   type StartFlags,
   type StartOptions,
 } from './start-options.ts';
+import { configKey, refuseBeyondRepository, repositorySettingsOf } from './repository-rights.ts';
+import { PrivateFolder } from '../../base/index.ts';
 
 function refuse(name: string, problem: string): never {
   throw new UnusableConfigError([{ name, message: `${name} ${problem}` }]);
@@ -20,7 +22,7 @@ function refuse(name: string, problem: string): never {
 
 /**
  * Adds the property `cluster` of the contents and the caller's defaults, and chooses the mode. Throws UnusableConfigError for flags
- * that do not fit together.
+ * that do not fit together, and for settings that a repository may not have.
  * @param warn gets a sentence about settings of the contents that have no effect
  */
 export function resolveStart(
@@ -43,29 +45,42 @@ export function resolveStart(
     !given.schemaRegistry &&
     (hasSchemas || cluster.schemaRegistry === true) &&
     !given.config?.has(registryConfigs.listener);
-  return withMode(
+  const configsOfFlags = [...(ofUser.config?.keys() ?? []), ...(ofUser.configOnce?.keys() ?? [])];
+  const fromFiles = new Set<string>([
+    ...taken,
+    ...[...(given.config?.keys() ?? [])].filter((name) => !configsOfFlags.includes(name)).map(configKey),
+  ]);
+  const options = withMode(
     {
       ...given,
       ...(given.configOnce && { config: new Map([...(given.config ?? []), ...given.configOnce]) }),
       ...(addsRegistry && { schemaRegistry: true, schemaRegistryPort: 0 }),
       ...(given.startedBy !== undefined &&
         given.secure === true &&
-        taken.includes('secure') && { secure: temporaryFolder() }),
-      ...((given.signIn ?? 'none') !== 'none' && typeof ofUser.secure !== 'string' && { secure: temporaryFolder() }),
+        taken.includes('secure') && { secure: PrivateFolder.temporary().path }),
+      ...((given.signIn ?? 'none') !== 'none' &&
+        typeof ofUser.secure !== 'string' && { secure: PrivateFolder.temporary().path }),
     },
     caller,
     {
       fromFile: taken,
-      configsOfFlags: [...(ofUser.config?.keys() ?? []), ...(ofUser.configOnce?.keys() ?? [])],
+      configsOfFlags,
+      origins: new Map(
+        originsOf(cluster)
+          .entries()
+          .filter(([key]) => fromFiles.has(key)),
+      ),
       needsRegistry: hasSchemas || given.projectPath !== undefined,
     },
   );
+  refuseBeyondRepository(repositorySettingsOf(options));
+  return options;
 }
 
 function withMode(
   given: StartFlags,
   caller: Caller,
-  implied: Pick<StartOptions, 'fromFile' | 'configsOfFlags' | 'needsRegistry'>,
+  implied: Pick<StartOptions, 'fromFile' | 'origins' | 'configsOfFlags' | 'needsRegistry'>,
 ): StartOptions {
   refuseLoneFlags(given);
   const { compose, withServices, build, controllers, brokerPort, ...flags } =
@@ -154,6 +169,6 @@ function withDefaultsOfRun(flags: StartFlags): StartFlags {
     auditLog: flags.auditLog !== false && isVerbose(flags),
     metrics: flags.metrics && (metricsPort !== undefined || config.has(metricsConfigs.listener)),
     console: flags.console !== false && (flags.consolePort ?? flags.consoleHost) !== undefined,
-    ...(secure === true && { secure: temporaryFolder() }),
+    ...(secure === true && { secure: PrivateFolder.temporary().path }),
   };
 }

@@ -2,6 +2,7 @@
 import type { Properties } from '../../config/index.ts';
 import type { HttpAddress } from '../../adapters/http/index.ts';
 import type { LogOptions } from '../process/index.ts';
+import { Repository } from '../../base/index.ts';
 
 export const DEFAULT_PORT = 9092;
 export const DEFAULT_DATA_DIR = './data';
@@ -29,6 +30,13 @@ export const SIGN_IN_WAYS = [
   'aws-msk-iam',
 ] as const;
 export type SignInWay = (typeof SIGN_IN_WAYS)[number];
+
+/** Where a setting comes from, if the user has not given it. */
+export interface Origin {
+  readonly repository: Repository;
+  /** For messages, such as `ottla.yaml, line 3`. */
+  readonly place: () => string;
+}
 
 /** The values of each axis. */
 export type Matrix = ReadonlyMap<string, readonly string[]>;
@@ -220,6 +228,8 @@ interface Resolved extends CommonFlags {
   readonly configsOfFlags?: readonly string[];
   /** The settings that come from a contents file. */
   readonly fromFile?: readonly (keyof StartFlags)[];
+  /** The files and lines of these settings, and of the configs by `configKey`. */
+  readonly origins?: ReadonlyMap<string, Origin>;
 }
 
 /** A node in this process, or a local cluster with a process for each broker. */
@@ -259,3 +269,7 @@ export function proxyEndpointOf(options: StartOptions): ProxyEndpoint | undefine
   const host = proxyHost || (image === undefined ? 'localhost' : '');
   return port === undefined ? undefined : { host, port, allowedOrigins, advertisedUrl };
 }
+
+/** Undefined if the data goes to the default folder. */
+export const namesData = ({ dataDir, memory, from, config }: StartFlags): unknown =>
+  dataDir ?? memory ?? from ?? config?.get('log.dirs') ?? config?.get('log.dir');

@@ -13,7 +13,7 @@ const EXTRA_PARTITION_FILES =
 const OF_DIRECTORY = [
   /-\d+\.[\da-f]{32}-(delete|stray|future)$/,
   /^([a-z-]+-(offset|epoch)-checkpoint|bootstrap\.checkpoint|meta\.properties|\.kafka_\w+)(\.tmp)?$/,
-  /^(ottla-(last-start|guards|voters|etcd|clone\.json|\w+\.unfinished)|remote-storage-origin)(\.tmp)?$/,
+  /^(ottla-(last-start|guards|retention|voters|etcd|clone\.json|\w+\.unfinished)|remote-storage-origin)(\.tmp)?$/,
 ];
 
 /** Whether this is a folder with files of a log. The name does not show that: `sales-2025` could be a partition. @throws FileError */

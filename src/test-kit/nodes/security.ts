@@ -1,13 +1,7 @@
 import { systemClock, systemRandom } from '../../base/index.ts';
 import type { KafkajsPassword, TestCredentials, TestSecurity } from '../api/index.ts';
-import {
-  hasPassword,
-  signInBy,
-  signInOf,
-  type Proof,
-  type SignIn,
-  type SignInWishes,
-} from '../../start/launch/index.ts';
+import { signInBy, signInOf, type Proof, type SignIn, type SignInWishes } from '../../start/launch/index.ts';
+import { hasPassword } from '../../start/clients/index.ts';
 
 const USER = 'test';
 

@@ -1,10 +1,10 @@
 /** Recordings as files: one JSON object in each line, with the frames in base64. */
-import { diskFileSystem } from '../../base/index.ts';
+import { diskFileSystem, writeNamedFile } from '../../base/index.ts';
 import type { RecordedRequest } from '../api/index.ts';
 import { decoded, withoutSecrets, type RecordedFrames } from './recorder.ts';
 
 export const saveRecording = (path: string, frames: readonly RecordedFrames[]): void =>
-  diskFileSystem.replaceFile(path, recordingText(frames));
+  writeNamedFile(path, recordingText(frames), { isPrivate: true });
 
 export function recordingText(frames: readonly RecordedFrames[]): string {
   const lines = frames

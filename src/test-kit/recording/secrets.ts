@@ -1,8 +1,9 @@
 /** Keeps passwords and keys out of transcripts and recordings, which end up in the logs of CI and in bug reports. */
-import { HIDDEN, isSecretConfig } from '../../config/index.ts';
+import { isSecretConfig } from '../../config/index.ts';
 import { ConfigResourceType } from '../../metadata/index.ts';
 import { encodeRequestFrame, encodeResponseFrame } from '../../wire/index.ts';
 import type { Exchange } from '../../observing/index.ts';
+import { HIDDEN } from '../../base/index.ts';
 
 type Struct = Readonly<Record<string, unknown>>;
 

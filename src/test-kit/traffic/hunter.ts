@@ -1,7 +1,7 @@
-import { diskFileSystem } from '../../base/index.ts';
 import type { FaultDecision } from '../api/index.ts';
 import type { FaultsOptions } from '../faults/faults.ts';
 import type { CheckFactory } from '../../observing/index.ts';
+import { PrivateFolder } from '../../base/index.ts';
 
 /** How `ottla hunt` takes part in the traffic of a cluster. It outlasts `clear`, `clearFaults` and `reset`. */
 export interface Hunter {
@@ -26,7 +26,7 @@ export const OWN_BROKERS_VARIABLE = 'HUNTED_BY_OTTLA';
 export function tellHunt(): void {
   const path = process.env[OWN_BROKERS_VARIABLE];
   try {
-    if (path) diskFileSystem.makeDirectory(path);
+    if (path) new PrivateFolder(path).create();
   } catch {
     // The hunt still notices that its own brokers get no record.
   }

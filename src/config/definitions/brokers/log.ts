@@ -7,6 +7,7 @@ export const logConfigs = {
     default: ['/tmp/kafka-logs'],
     nonEmpty: true,
     supported: true,
+    affects: 'machine',
     doc: 'The log directory, used if log.dirs is not set.',
   }),
   'log.dirs': list({
@@ -14,55 +15,70 @@ export const logConfigs = {
     split: splitFolders,
     nonEmpty: true,
     supported: true,
+    affects: 'machine',
     doc: 'The log directories; log.dir applies if this is not set.',
   }),
   'cordoned.log.dirs': list({
     default: [],
     scope: 'per-broker',
     supported: true,
+    affects: 'broker',
     doc: 'Log directories that receive no new partitions; * means all.',
   }),
   'log.dir.failure.timeout.ms': long({
     default: 30000,
     min: 1,
     supported: true,
+    affects: 'broker',
     doc: 'A broker shuts down if it cannot report a failed log directory to the controller for this long.',
   }),
   'num.recovery.threads.per.data.dir': int({
     default: 2,
     min: 1,
     scope: 'cluster-wide',
+    affects: 'broker',
     doc: 'Threads per log directory that load and recover logs at start and flush them at shutdown.',
   }),
   'num.replica.alter.log.dirs.threads': int({
     default: null,
     supported: true,
+    affects: 'broker',
     doc: 'Threads that move replicas between log directories; by default one per directory.',
   }),
   'num.partitions': int({
     default: 1,
     min: 1,
     supported: true,
+    affects: 'clients',
     doc: 'Number of partitions of a new topic whose request does not set it.',
   }),
   'default.replication.factor': int({
     // Kafka's default. A local cluster starts with more: ../node-defaults.ts.
     default: 1,
     supported: true,
+    affects: 'clients',
     doc: 'Number of replicas of a new topic whose request does not set it.',
   }),
   'auto.create.topics.enable': boolean({
     default: true,
     supported: true,
+    affects: 'clients',
     doc: 'Create a missing topic when a client requests its metadata.',
   }),
-  'delete.topic.enable': boolean({ default: true, supported: true, doc: 'Allow clients to delete topics.' }),
+  'delete.topic.enable': boolean({
+    default: true,
+    supported: true,
+    affects: 'clients',
+    doc: 'Allow clients to delete topics.',
+  }),
   'create.topic.policy.class.name': className({
     default: null,
+    affects: 'clients',
     doc: 'A Java class that accepts or refuses new topics.',
   }),
   'alter.config.policy.class.name': className({
     default: null,
+    affects: 'clients',
     doc: 'A Java class that accepts or refuses config changes.',
   }),
   'message.max.bytes': int({
@@ -70,6 +86,7 @@ export const logConfigs = {
     min: 0,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'clients',
     doc: 'Maximum size of a record batch, unless the topic overrides it.',
   }),
   'min.insync.replicas': int({
@@ -78,12 +95,14 @@ export const logConfigs = {
     min: 1,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'clients',
     doc: 'In-sync replicas needed for a write with acks=all, unless the topic overrides it.',
   }),
   'unclean.leader.election.enable': boolean({
     default: false,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'clients',
     doc: 'If no replica of the ISR is available, elect another as leader, which loses records.',
   }),
   'unclean.leader.election.interval.ms': long({
@@ -91,6 +110,7 @@ export const logConfigs = {
     supported: true,
     min: 1,
     internal: true,
+    affects: 'broker',
     doc: 'How often the controller checks for partitions that need an unclean election.',
   }),
   'compression.type': string({
@@ -98,6 +118,7 @@ export const logConfigs = {
     values: ['uncompressed', 'zstd', 'lz4', 'snappy', 'gzip', 'producer'],
     scope: 'cluster-wide',
     supported: true,
+    affects: 'clients',
     doc: 'Compression of batches on disk: producer keeps the codec of the producer; uncompressed or a codec applies to all batches.',
   }),
   'compression.gzip.level': int({
@@ -107,6 +128,7 @@ export const logConfigs = {
     or: -1,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'clients',
     doc: 'Level for gzip: 1 to 9, or -1 for the default of the library.',
   }),
   'compression.lz4.level': int({
@@ -115,6 +137,7 @@ export const logConfigs = {
     max: 17,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'clients',
     doc: 'Level for lz4.',
   }),
   'compression.zstd.level': int({
@@ -123,6 +146,7 @@ export const logConfigs = {
     max: 22,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'clients',
     doc: 'Level for zstd.',
   }),
   'log.segment.bytes': int({
@@ -130,6 +154,7 @@ export const logConfigs = {
     min: 1048576,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'clients',
     doc: 'Size at which a new segment starts.',
   }),
   'log.segment.delete.delay.ms': long({
@@ -137,30 +162,35 @@ export const logConfigs = {
     min: 0,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'broker',
     doc: 'Delay between renaming a segment to .deleted and removing it from the disk.',
   }),
   'log.roll.ms': long({
     default: null,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'clients',
     doc: 'Age at which a new segment starts; takes precedence over log.roll.hours.',
   }),
   'log.roll.hours': int({
     default: 168,
     min: 1,
     supported: true,
+    affects: 'clients',
     doc: 'Age at which a new segment starts, in hours; used if log.roll.ms is not set.',
   }),
   'log.roll.jitter.ms': long({
     default: null,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'broker',
     doc: 'Maximum random time by which a segment closes early; takes precedence over log.roll.jitter.hours.',
   }),
   'log.roll.jitter.hours': int({
     default: 0,
     min: 0,
     supported: true,
+    affects: 'broker',
     doc: 'Maximum random time by which a segment closes early, in hours; used if log.roll.jitter.ms is not set.',
   }),
   'log.index.size.max.bytes': int({
@@ -168,6 +198,7 @@ export const logConfigs = {
     min: 4,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'broker',
     doc: 'Maximum size of an offset index.',
   }),
   'log.index.interval.bytes': int({
@@ -175,45 +206,53 @@ export const logConfigs = {
     min: 0,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'broker',
     doc: 'Bytes of records between two entries of the offset index.',
   }),
   'log.preallocate': boolean({
     default: false,
     scope: 'cluster-wide',
+    affects: 'broker',
     doc: 'Reserve the full size of a new segment on disk when it is created.',
   }),
   'log.initial.task.delay.ms': long({
     default: 30000,
     min: 0,
     internal: true,
+    affects: 'broker',
     doc: 'For tests: delay before the first run of the background tasks of the log.',
   }),
   'log.retention.ms': long({
     default: null,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'clients',
     doc: 'How long records are kept; -1 keeps them forever. Takes precedence over log.retention.minutes and log.retention.hours.',
   }),
   'log.retention.minutes': int({
     default: null,
     supported: true,
+    affects: 'clients',
     doc: 'How long records are kept, in minutes; used if log.retention.ms is not set.',
   }),
   'log.retention.hours': int({
     default: 168,
     supported: true,
+    affects: 'clients',
     doc: 'How long records are kept, in hours; used if log.retention.ms and log.retention.minutes are not set.',
   }),
   'log.retention.bytes': long({
     default: -1,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'clients',
     doc: 'Size of a partition above which old segments are deleted; -1 means no limit.',
   }),
   'log.retention.check.interval.ms': long({
     default: 300000,
     min: 1,
     supported: true,
+    affects: 'clients',
     doc: 'How often the broker checks for segments to delete.',
   }),
   'log.local.retention.ms': long({
@@ -221,6 +260,7 @@ export const logConfigs = {
     min: -2,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'broker',
     doc: 'With tiered storage, how long records stay on the local disk; -2 means as long as log.retention.ms.',
   }),
   'log.local.retention.bytes': long({
@@ -228,6 +268,7 @@ export const logConfigs = {
     min: -2,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'broker',
     doc: 'With tiered storage, size on the local disk above which old segments are deleted; -2 means log.retention.bytes.',
   }),
   'log.cleanup.policy': list({
@@ -235,6 +276,7 @@ export const logConfigs = {
     values: ['compact', 'delete'],
     scope: 'cluster-wide',
     supported: true,
+    affects: 'clients',
     doc: 'What happens to old segments: delete, compact, both, or (empty) neither.',
   }),
   'log.flush.interval.messages': long({
@@ -242,29 +284,34 @@ export const logConfigs = {
     min: 1,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'broker',
     doc: 'Number of records after which a partition is synced to disk.',
   }),
   'log.flush.interval.ms': long({
     default: null,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'broker',
     doc: 'Maximum time before a record is synced to disk; by default log.flush.scheduler.interval.ms.',
   }),
   'log.flush.scheduler.interval.ms': long({
     default: 9223372036854775807n,
     supported: true,
+    affects: 'broker',
     doc: 'How often the broker checks for logs to sync.',
   }),
   'log.flush.offset.checkpoint.interval.ms': int({
     default: 60000,
     min: 0,
     supported: true,
+    affects: 'broker',
     doc: 'How often recovery points are written to the checkpoint file.',
   }),
   'log.flush.start.offset.checkpoint.interval.ms': int({
     default: 60000,
     min: 0,
     supported: true,
+    affects: 'broker',
     doc: 'How often log start offsets are written to the checkpoint file.',
   }),
   'log.message.timestamp.type': string({
@@ -272,6 +319,7 @@ export const logConfigs = {
     values: ['CreateTime', 'LogAppendTime'],
     scope: 'cluster-wide',
     supported: true,
+    affects: 'clients',
     doc: 'The timestamp of records: CreateTime is set by the producer, LogAppendTime by the broker.',
   }),
   'log.message.timestamp.before.max.ms': long({
@@ -279,6 +327,7 @@ export const logConfigs = {
     min: 0,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'clients',
     doc: "Maximum time that a record's timestamp may be before the broker's; older records are refused.",
   }),
   'log.message.timestamp.after.max.ms': long({
@@ -286,11 +335,13 @@ export const logConfigs = {
     min: 0,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'clients',
     doc: "Maximum time that a record's timestamp may be after the broker's; newer records are refused.",
   }),
   'log.cleaner.enable': boolean({
     default: true,
     supported: true,
+    affects: 'clients',
     doc: 'Run the log cleaner; deprecated in Kafka, leave it on.',
   }),
   'log.cleaner.threads': int({
@@ -298,6 +349,7 @@ export const logConfigs = {
     min: 0,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'broker',
     doc: 'Threads that compact logs.',
   }),
   'log.cleaner.backoff.ms': long({
@@ -305,12 +357,14 @@ export const logConfigs = {
     min: 0,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'broker',
     doc: 'How long the cleaner waits when there is nothing to compact.',
   }),
   'log.cleaner.dedupe.buffer.size': long({
     default: 134217728,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'broker',
     doc: 'Memory for the deduplication maps of all cleaner threads.',
   }),
   'log.cleaner.io.buffer.size': int({
@@ -318,18 +372,21 @@ export const logConfigs = {
     min: 0,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'broker',
     doc: 'Memory for the I/O buffers of all cleaner threads.',
   }),
   'log.cleaner.io.buffer.load.factor': double({
     default: 0.9,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'broker',
     doc: 'Maximum load factor of a deduplication map.',
   }),
   'log.cleaner.io.max.bytes.per.second': double({
     default: Number.MAX_VALUE,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'broker',
     doc: 'Maximum number of bytes per second that the cleaner reads and writes, on average.',
   }),
   'log.cleaner.delete.retention.ms': long({
@@ -337,6 +394,7 @@ export const logConfigs = {
     min: 0,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'clients',
     doc: 'How long compaction keeps tombstones and transaction markers.',
   }),
   'log.cleaner.min.cleanable.ratio': double({
@@ -345,6 +403,7 @@ export const logConfigs = {
     max: 1,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'clients',
     doc: 'Minimum ratio of the uncompacted part of a log to the whole for compaction to start.',
   }),
   'log.cleaner.min.compaction.lag.ms': long({
@@ -352,6 +411,7 @@ export const logConfigs = {
     min: 0,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'clients',
     doc: 'Minimum time before a record can be compacted.',
   }),
   'log.cleaner.max.compaction.lag.ms': long({
@@ -359,6 +419,7 @@ export const logConfigs = {
     min: 1,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'clients',
     doc: 'Maximum time before a record becomes eligible for compaction.',
   }),
   'producer.id.expiration.ms': int({
@@ -366,6 +427,7 @@ export const logConfigs = {
     min: 1,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'clients',
     doc: 'The state of an idempotent producer that wrote nothing for this long is removed.',
   }),
   'producer.id.expiration.check.interval.ms': int({
@@ -373,6 +435,7 @@ export const logConfigs = {
     min: 1,
     internal: true,
     supported: true,
+    affects: 'clients',
     doc: 'How often partitions check for expired producers.',
   }),
   'max.decompressed.message.bytes': int({
@@ -381,6 +444,7 @@ export const logConfigs = {
     max: 2147483639,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'clients',
     doc: 'Maximum size of one produced record of a compressed batch, after decompression.',
   }),
 };

@@ -5,6 +5,7 @@ export const shareGroupsConfigs = {
   'group.share.assignors': list({
     default: ['simple'],
     nonEmpty: true,
+    affects: 'clients',
     doc: 'The assignor of share groups; exactly one is allowed.',
   }),
   'group.share.max.size': int({
@@ -12,18 +13,21 @@ export const shareGroupsConfigs = {
     min: 1,
     max: 1000,
     supported: true,
+    affects: 'clients',
     doc: 'Maximum number of members of a share group.',
   }),
   'group.share.max.share.sessions': int({
     default: 2000,
     min: 1,
     supported: true,
+    affects: 'clients',
     doc: 'Maximum number of share sessions on this broker.',
   }),
   'group.share.persister.class.name': string({
     default: 'org.apache.kafka.server.share.persister.DefaultStatePersister',
     internal: true,
     supported: true,
+    affects: 'clients',
     doc: 'With NoOpStatePersister or an empty value, the state of share partitions is not stored. Other classes count as the default.',
   }),
   'group.share.initialize.retry.interval.ms': int({
@@ -31,6 +35,7 @@ export const shareGroupsConfigs = {
     min: 1,
     internal: true,
     supported: true,
+    affects: 'clients',
     doc: 'Delay before initializing the state of a share partition is retried.',
   }),
   'group.share.delivery.count.limit': int({
@@ -38,6 +43,7 @@ export const shareGroupsConfigs = {
     min: 2,
     max: 10,
     supported: true,
+    affects: 'clients',
     doc: 'Maximum number of deliveries of a record, unless the group overrides it.',
   }),
   'group.share.min.delivery.count.limit': int({
@@ -45,6 +51,7 @@ export const shareGroupsConfigs = {
     min: 2,
     max: 5,
     supported: true,
+    affects: 'clients',
     doc: 'Minimum delivery limit that a share group can set.',
   }),
   'group.share.max.delivery.count.limit': int({
@@ -52,6 +59,7 @@ export const shareGroupsConfigs = {
     min: 5,
     max: 25,
     supported: true,
+    affects: 'clients',
     doc: 'Maximum delivery limit that a share group can set.',
   }),
   'group.share.partition.max.record.locks': int({
@@ -59,6 +67,7 @@ export const shareGroupsConfigs = {
     min: 100,
     max: 10000,
     supported: true,
+    affects: 'clients',
     doc: 'Maximum number of records in flight per share partition, unless the group overrides it.',
   }),
   'group.share.min.partition.max.record.locks': int({
@@ -66,6 +75,7 @@ export const shareGroupsConfigs = {
     min: 100,
     max: 2000,
     supported: true,
+    affects: 'clients',
     doc: 'Minimum number of records in flight that a share group can set.',
   }),
   'group.share.max.partition.max.record.locks': int({
@@ -73,6 +83,7 @@ export const shareGroupsConfigs = {
     min: 2000,
     max: 10000,
     supported: true,
+    affects: 'clients',
     doc: 'Maximum number of records in flight that a share group can set.',
   }),
   'group.share.record.lock.duration.ms': int({
@@ -80,6 +91,7 @@ export const shareGroupsConfigs = {
     min: 1000,
     max: 3600000,
     supported: true,
+    affects: 'clients',
     doc: 'How long an acquired record stays locked for its consumer, unless the group overrides it.',
   }),
   'group.share.min.record.lock.duration.ms': int({
@@ -87,6 +99,7 @@ export const shareGroupsConfigs = {
     min: 1000,
     max: 30000,
     supported: true,
+    affects: 'clients',
     doc: 'Minimum lock duration that a share group can set.',
   }),
   'group.share.max.record.lock.duration.ms': int({
@@ -94,42 +107,49 @@ export const shareGroupsConfigs = {
     min: 30000,
     max: 3600000,
     supported: true,
+    affects: 'clients',
     doc: 'Maximum lock duration that a share group can set.',
   }),
   'group.share.session.timeout.ms': int({
     default: 45000,
     min: 1,
     supported: true,
+    affects: 'clients',
     doc: 'A share group member that sends no heartbeat for this long is removed, unless the group overrides it.',
   }),
   'group.share.min.session.timeout.ms': int({
     default: 45000,
     min: 1,
     supported: true,
+    affects: 'clients',
     doc: 'Minimum session timeout that a share group can set.',
   }),
   'group.share.max.session.timeout.ms': int({
     default: 60000,
     min: 1,
     supported: true,
+    affects: 'clients',
     doc: 'Maximum session timeout that a share group can set.',
   }),
   'group.share.heartbeat.interval.ms': int({
     default: 5000,
     min: 1,
     supported: true,
+    affects: 'clients',
     doc: 'Heartbeat interval of share group members, unless the group overrides it.',
   }),
   'group.share.min.heartbeat.interval.ms': int({
     default: 5000,
     min: 1,
     supported: true,
+    affects: 'clients',
     doc: 'Minimum heartbeat interval that a share group can set.',
   }),
   'group.share.max.heartbeat.interval.ms': int({
     default: 15000,
     min: 1,
     supported: true,
+    affects: 'clients',
     doc: 'Maximum heartbeat interval that a share group can set.',
   }),
   'group.share.assignment.interval.ms': int({
@@ -137,45 +157,53 @@ export const shareGroupsConfigs = {
     min: 0,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'clients',
     doc: 'Minimum time between two assignments of a share group, unless the group overrides it.',
   }),
   'group.share.min.assignment.interval.ms': int({
     default: 0,
     min: 0,
     supported: true,
+    affects: 'clients',
     doc: 'Minimum assignment interval that a share group can set.',
   }),
   'group.share.max.assignment.interval.ms': int({
     default: 15000,
     min: 0,
     supported: true,
+    affects: 'clients',
     doc: 'Maximum assignment interval that a share group can set.',
   }),
   'share.fetch.purgatory.purge.interval.requests': int({
     default: 1000,
+    affects: 'broker',
     doc: 'Number of completed share fetches that triggers a purge of the purgatory.',
   }),
-  'share.coordinator.threads': int({ default: 1, min: 1, doc: 'Threads of the share coordinator.' }),
+  'share.coordinator.threads': int({ default: 1, min: 1, affects: 'broker', doc: 'Threads of the share coordinator.' }),
   'share.coordinator.append.linger.ms': int({
     default: -1,
     min: -1,
+    affects: 'broker',
     doc: 'How long the share coordinator collects records into a batch before it writes them; -1 adapts to the load.',
   }),
   'share.coordinator.cached.buffer.max.bytes': int({
     default: 1048588,
     min: 524288,
     scope: 'cluster-wide',
+    affects: 'broker',
     doc: 'Maximum size of the write buffer that the share coordinator keeps for reuse.',
   }),
   'share.coordinator.load.buffer.size': int({
     default: 5242880,
     min: 1,
+    affects: 'broker',
     doc: 'Bytes read at a time when share state is loaded; a larger batch is read whole.',
   }),
   'share.coordinator.write.timeout.ms': int({
     default: 5000,
     min: 1,
     supported: true,
+    affects: 'broker',
     doc: 'How long a write of share state may wait for its replicas.',
   }),
   'share.coordinator.snapshot.update.records.per.snapshot': int({
@@ -183,6 +211,7 @@ export const shareGroupsConfigs = {
     min: 0,
     max: 500,
     supported: true,
+    affects: 'broker',
     doc: 'Number of updates of a share partition after which a snapshot is written.',
   }),
   'share.coordinator.cold.partition.snapshot.interval.ms': int({
@@ -190,12 +219,14 @@ export const shareGroupsConfigs = {
     min: 1,
     internal: true,
     supported: true,
+    affects: 'broker',
     doc: 'How often a snapshot is written for a share partition without updates.',
   }),
   'share.coordinator.state.topic.num.partitions': int({
     default: 50,
     min: 1,
     supported: true,
+    affects: 'broker',
     doc: 'Partitions of __share_group_state; cannot be changed later.',
   }),
   'share.coordinator.state.topic.replication.factor': short({
@@ -203,6 +234,7 @@ export const shareGroupsConfigs = {
     default: 3,
     min: 1,
     supported: true,
+    affects: 'clients',
     doc: 'Replicas of __share_group_state.',
   }),
   'share.coordinator.state.topic.min.isr': short({
@@ -210,17 +242,20 @@ export const shareGroupsConfigs = {
     default: 2,
     min: 1,
     supported: true,
+    affects: 'clients',
     doc: 'min.insync.replicas of __share_group_state.',
   }),
   'share.coordinator.state.topic.segment.bytes': int({
     default: 104857600,
     min: 1,
     supported: true,
+    affects: 'broker',
     doc: 'Segment size of __share_group_state.',
   }),
   'share.coordinator.state.topic.compression.codec': int({
     default: 0,
     supported: true,
+    affects: 'broker',
     doc: 'Codec that compresses __share_group_state: 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd.',
   }),
   'share.coordinator.state.topic.prune.interval.ms': int({
@@ -228,29 +263,34 @@ export const shareGroupsConfigs = {
     min: 1,
     internal: true,
     supported: true,
+    affects: 'broker',
     doc: 'How often obsolete records of __share_group_state are removed.',
   }),
   'group.share.assignor.offload.enable': boolean({
     default: true,
     scope: 'cluster-wide',
     internal: true,
+    affects: 'clients',
     doc: 'Compute the assignments of share groups on a background thread.',
   }),
   'group.share.dlq.manager.class.name': string({
     default: 'org.apache.kafka.server.share.dlq.DefaultShareGroupDLQManager',
     internal: true,
+    affects: 'clients',
     doc: 'The class that writes to dead-letter topics.',
   }),
   'errors.deadletterqueue.auto.create.topics.enable': boolean({
     default: false,
     scope: 'cluster-wide',
     supported: true,
+    affects: 'clients',
     doc: 'Create the dead-letter topic of a share group if it does not exist.',
   }),
   'errors.deadletterqueue.topic.name.prefix': string({
     default: 'dlq.',
     scope: 'cluster-wide',
     supported: true,
+    affects: 'clients',
     doc: 'The prefix that the names of dead-letter topics must have.',
   }),
 };

@@ -1,6 +1,6 @@
 /** kafka-server-start. Without -daemon, `cli` starts the broker in its own process instead of calling this script. */
 import { join } from 'node:path';
-import type { Processes } from '../../../base/index.ts';
+import { prepareNamedFile, type Processes } from '../../../base/index.ts';
 import { misuse } from '../failures.ts';
 import { RELEASE, type Script } from '../script.ts';
 
@@ -18,7 +18,7 @@ export const kafkaServerStart =
     session.properties(file);
     const folder = session.environment['LOG_DIR'] || join(session.terminal.cwd(), 'logs');
     const log = join(folder, 'kafkaServer.out');
-    session.fs.makeDirectory(folder);
+    prepareNamedFile(log);
     await processes.startNode([process.argv[1] ?? '', 'kafka-server-start', file, ...overrides], log);
     session.warn(`The broker logs to ${log}.`);
   };

@@ -52,26 +52,7 @@ export const PROTOCOL = 'security.inter.broker.protocol';
 const GROUP_PROTOCOLS = 'group.coordinator.rebalance.protocols';
 const WITH_PASSWORD = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'];
 
-const anyOf = (...patterns: readonly RegExp[]): RegExp =>
-  new RegExp(`^(${patterns.map(({ source }) => source).join('|')})$`);
-
-const OF_REPLICAS = /.*\.replication\.factor|.*\.min\.isr|min\.insync\.replicas/;
-export const IS_OF_REPLICAS = anyOf(OF_REPLICAS);
-
-/** The configs that decide what a client gets, or when. */
-const NOTICEABLE = anyOf(
-  OF_REPLICAS,
-  /(auto\.create\.topics|delete\.topic|unclean\.leader\.election|auto\.leader\.rebalance)\.enable|num\.partitions/,
-  /(message|fetch|socket\.request|offset\.metadata|telemetry)\.max\.bytes|compression\..*|replica\.lag\.time\.max\.ms/,
-  /max\.(connection|decompressed|incremental|request).*|connections?\..*|sasl\.server\.max\.receive\.size/,
-  /log\.(cleanup\.policy|retention\..*|message\.timestamp\..*|roll\.(ms|hours)|segment\.bytes)/,
-  /log\.cleaner\.(enable|delete\.retention\.ms|m..\.compaction\.lag\.ms|min\.cleanable\.ratio)/,
-  /group\.(?!coordinator\.).*|group\.coordinator\.rebalance\.protocols|offsets\.(retention|commit)\..*/,
-  /transaction\.(?!state\.).*|(transactional|producer)\.id\.expiration\..*|errors\.deadletterqueue\..*/,
-  /(controller\.)?quota\.window\..*|delegation\.token\.(expiry\.time|max\.lifetime)\.ms/,
-  /.*\.policy\.class\.name|(client\.quota\.callback|principal\.builder|replica\.selector)\.class/,
-);
-
+export const IS_OF_REPLICAS = /(\.replication\.factor|\.min\.isr|^min\.insync\.replicas)$/;
 /** These name Java classes, racks or hosts of the source. */
 const OF_SOURCE = /\.class(\.name)?$|\.overrides$/;
 
@@ -145,8 +126,8 @@ function noticeable(
   const hasPreview = (name: string): boolean =>
     Number(as) < ({ consumer: 4, share: 4.1, streams: 4.2 }[/^(?:group\.)?(\w+)/.exec(name)?.[1] ?? ''] ?? 0) &&
     !splitList(valueOf(GROUP_PROTOCOLS) ?? '').some((each) => name.startsWith(`group.${each}.`));
-  for (const { name, supported } of brokerConfigs.values()) {
-    const value = NOTICEABLE.test(name) && !hasPreview(name) ? valueOf(name) : undefined;
+  for (const { name, supported, affects } of brokerConfigs.values()) {
+    const value = affects === 'clients' && !hasPreview(name) ? valueOf(name) : undefined;
     if (value === undefined) continue;
     if (supported && !OF_SOURCE.test(name)) rules.set(name, canonical(name, value) ?? value);
     else if (value !== '' && value !== canonical(name, undefined)) note(`Not copied: ${name}=${value}.`);
@@ -200,7 +181,8 @@ async function brokerConfigsOf(
   if (error === undefined && !isKafkaError(described)) {
     const [first = new Map<string, string>(), ...others] = described.map(({ configs }) => new Map(known(configs)));
     const differing = [...first].filter(
-      ([name, value]) => NOTICEABLE.test(name) && others.some((each) => each.get(name) !== value),
+      ([name, value]) =>
+        brokerConfigs.get(name)?.affects === 'clients' && others.some((each) => each.get(name) !== value),
     );
     if (differing.length > 0)
       note(

@@ -5,23 +5,23 @@ import { allSucceeded, describeTopics } from '../../../client/index.ts';
 import { topicSynonyms } from '../../../config/index.ts';
 import { SENT_BACK_TOPIC } from '../../admin/index.ts';
 import { documentsOf, MAX_YAML_BYTES } from '../files/contents-input.ts';
-import type { Contents } from '../../target/index.ts';
 import { readRules, type RulesSource } from '../apply/cluster-rules.ts';
 import { readAcls } from '../apply/rights-differences.ts';
 import { clusterSection } from './cluster-section.ts';
-import { keptParts, noteRemoved, withKeptSettings } from './replaced-file.ts';
 import { exportedRecords } from './records.ts';
 import { SchemaForms } from './schema-forms.ts';
 import { exportedSchemas, type SchemaSource } from './schemas.ts';
 import { exportedAcls, exportedQuotas, exportedTopics } from './settings.ts';
+import { editedText, splitAcls, withEarlierSchemas, type EarlierFile } from './earlier-file.ts';
+import { clusterOf } from '../../../start/settings/index.ts';
+import { mergedDocuments, removalsOf, withKeptSettings } from './merging.ts';
 
 export interface ExportOptions {
   readonly records?: number | undefined;
   readonly isJson: boolean;
   /** Whether the file gets the rules of the cluster. */
   readonly hasCluster: boolean;
-  /** The file that is replaced, unchecked. */
-  readonly earlier: Contents;
+  readonly earlier: EarlierFile | undefined;
 }
 
 export interface Exported {
@@ -56,21 +56,25 @@ export async function exportCluster(source: SchemaSource & RulesSource, options:
   if (acls === 'denied')
     note('Unknown, because this user lacks Describe on the cluster: the ACLs. A start from the file checks no rights.');
   const { earlier } = options;
+  const documents = earlier?.documents ?? [];
+  const earlierCluster = clusterOf(documents);
   const rules = options.hasCluster ? await readRules(source, described) : undefined;
-  const cluster = withKeptSettings(
-    earlier.cluster ?? {},
-    rules && clusterSection(rules, typeof acls !== 'string', note),
-  );
-  const losesConfig = Object.keys(earlier.cluster?.config ?? {}).some((name) => cluster.config?.[name] === undefined);
-  if ((acls === 'denied' && earlier.acls) || (rules?.shown.has('auto.create.topics.enable') === false && losesConfig))
+  const cluster = withKeptSettings(earlierCluster, rules && clusterSection(rules, typeof acls !== 'string', note));
+  const losesConfig = Object.keys(earlierCluster.config ?? {}).some((name) => cluster.config?.[name] === undefined);
+  if (
+    (acls === 'denied' && documents.some((each) => each.acls)) ||
+    (rules?.shown.has('auto.create.topics.enable') === false && losesConfig)
+  )
     throw new Error(
       'nothing was written, because the file has rules that this user may not read: export as another user, or to another file',
     );
+  const readAclList = typeof acls === 'string' ? [] : acls;
+  const { kept, others } = earlier === undefined ? { kept: [], others: readAclList } : splitAcls(earlier, readAclList);
   const settings = {
     cluster,
     topics: await exportedTopics(client, topics, note),
     schemas: await exportedSchemas(source),
-    acls: exportedAcls(typeof acls === 'string' ? [] : acls, note),
+    acls: [...kept, ...exportedAcls(others, note)],
     quotas: await exportedQuotas(client, note),
   };
   if (cluster.acls === true && cluster.user === undefined)
@@ -93,18 +97,28 @@ export async function exportCluster(source: SchemaSource & RulesSource, options:
     note,
   });
   const parts = { ...settings, records };
-  // An empty list of ACLs would turn on the authorizer.
-  const filled = Object.entries(parts).filter(([name, part]) => name === 'topics' || Object.keys(part).length > 0);
+  const merged = mergedDocuments(documents.length === 0 ? [{}] : (documents as Record<string, unknown>[]), {
+    ...settings,
+    ...(earlier && { schemas: withEarlierSchemas(earlier, settings.schemas) }),
+    // The offsets of groups mean nothing for other records.
+    ...(options.records !== undefined && { records, groups: {} }),
+  });
   let text = '';
   try {
-    text = textOf({ ...Object.fromEntries(filled), ...keptParts(earlier, options.records !== undefined) });
+    checkSize(Buffer.byteLength((text = textOf(merged[0] ?? {}))));
+    if (earlier !== undefined) text = await editedText(earlier, merged, isJson);
   } catch (error) {
     // Indentation can make the text longer than a string can be.
     if (Error.isError(error) && error.name === 'RangeError') checkSize(Infinity);
     throw error;
   }
   checkSize(Buffer.byteLength(text));
-  noteRemoved(earlier, parts, note);
+  const removed = documents.flatMap((each, at) => removalsOf(each, merged[at]));
+  if (removed.length > 0) note(`Removed from the file:\n${removed.map((each) => `  ${each}`).join('\n')}`);
+  if (earlierCluster.compose !== undefined && cluster.compose === undefined)
+    note(
+      'The records of that compose file stay in ottla-volumes, and `ottla start --compose FILE --no-project-file` serves them.',
+    );
   const counts = {
     topic: parts.topics.length,
     subject: Object.keys(parts.schemas).length,

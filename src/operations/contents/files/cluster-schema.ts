@@ -1,8 +1,8 @@
-/** The property `cluster` of a contents file. A file comes with a clone, so it must not reach beyond its folder or this machine. */
-import { dirname, join, relative, resolve } from 'node:path';
+/** The property `cluster` of a contents file. */
+import { resolve } from 'node:path';
 import * as v from 'valibot';
-import { isInside, MAX_PORT, realPath } from '../../../base/index.ts';
-import { brokerConfigs, IMITATED_RELEASE, valueProblems } from '../../../config/index.ts';
+import { MAX_PORT } from '../../../base/index.ts';
+import { brokerConfigs, effectOf, IMITATED_RELEASE, valueProblems } from '../../../config/index.ts';
 import {
   about,
   between,
@@ -15,16 +15,20 @@ import {
   propertiesOf,
   text,
   type Mistake,
+  type Path,
   type Schema,
 } from '../../../input/index.ts';
 import { RELEASES } from '../../../server/index.ts';
 import {
   axisProblem,
   CLUSTER_FLAGS,
+  configKey,
   matrixOf,
   MAX_BROKERS,
+  ORIGINS,
   releaseText,
   type FlagKind,
+  type Origin,
 } from '../../../start/settings/index.ts';
 import type { ClusterSettings, Contents } from '../../target/index.ts';
 
@@ -59,13 +63,11 @@ const SCHEMAS: Readonly<Record<FlagKind, Schema>> = {
   ]),
 };
 
-/** These can open a port to other machines or web pages, or name any file. */
-const ONLY_FLAGS = /^(host|properties|withServices|build|control|(console|proxy)(Host|Origin|Connect|AdvertisedUrl))$/;
-const ONLY_CONFIG_FLAGS =
-  /^((advertised\.)?listeners|(metadata\.)?log\.dirs?|(node|broker)\.id|process\.roles)$|^(controller\.(quorum|listener)|config\.providers|rsm\.|remote\.log\.storage\.manager)|^ottla\.(controller|remote|unguarded|.*\.(listener|origin)$)/;
+/** Only for advice: the schema refuses each property that `CLUSTER_FLAGS` lacks. */
+const FLAGS_WITHOUT_PROPERTY = /^(host|properties|withServices|build|control|(console|proxy)[A-Z]\w+)$/;
 
 function adviceOn(name: string): string | undefined {
-  if (ONLY_FLAGS.test(name))
+  if (FLAGS_WITHOUT_PROPERTY.test(name))
     return `the flag --${name.replace(/[A-Z]/g, '-$&').toLowerCase()}, which a file cannot set`;
   return name.includes('.') ? `${name} under config` : undefined;
 }
@@ -81,12 +83,6 @@ export const clusterSchema = closedObject(
   { noun: 'cluster', adviceOn, allows: /^x-/ },
 );
 
-/** Follows the links in the part of a path that exists. */
-function followed(path: string): string {
-  const parent = dirname(path);
-  return parent === path ? path : realPath(join(followed(parent), relative(parent, path)));
-}
-
 const CONFLICTS = [
   ['dataDir', 'memory'],
   ['dataDir', 'from'],
@@ -96,52 +92,48 @@ const CONFLICTS = [
 /**
  * Makes the paths absolute, and reports what the schema cannot see.
  * @param cluster fits the schema
+ * @param originOf undefined for settings in a test's code
  */
 export function checkedCluster(
   cluster: ClusterSettings,
   folder: string,
   onMistake: (mistake: Mistake) => void,
+  originOf?: (path: Path) => Origin,
 ): ClusterSettings {
   const report = (path: readonly string[], text: string): void => onMistake({ path: ['cluster', ...path], text });
-  const inFolder = (name: string, given: string): string => {
-    const [root, path] = [realPath(resolve(folder)), resolve(folder, given)];
-    if (
-      given.includes('://') ||
-      followed(path) === root ||
-      !isInside(followed(path), root) ||
-      isInside(followed(path), join(root, '.git'))
-    )
-      report([name], `cluster.${name} must be inside the folder of this file; only a flag can name another place`);
-    return path;
-  };
+  const inFolder = (given: string): string =>
+    /^[a-z][\w+]+:/i.test(given) || given === '' ? given : resolve(folder, given);
   const { dataDir, from, compose, remoteStorage, as } = cluster;
   const isSet = (name: keyof ClusterSettings): boolean =>
     (cluster[name] ?? false) !== false && !['auto', 0].includes(cluster[name] as string);
   for (const [one, other] of CONFLICTS)
     if (isSet(one) && isSet(other)) report([other], `cluster has both ${one} and ${other}: remove one`);
   const config = propertiesOf(cluster.config ?? {});
-  for (const [name, value] of config) {
-    if (ONLY_CONFIG_FLAGS.test(name.trim()) || /[\s=]/.test(name))
-      report(['config', name], `a file cannot set ${name}: use the flag --config`);
-    if (/ssl\.\w+store\.location$/.test(name)) config.set(name, resolve(folder, value));
-  }
+  for (const [name, value] of config) if (effectOf(name) === 'file') config.set(name, inFolder(value.trim()));
+  const origins = originOf && [
+    ...Object.keys(cluster).map((name) => [name, originOf(['cluster', name])] as const),
+    ...config.keys().map((name) => [configKey(name), originOf(['cluster', 'config', name])] as const),
+  ];
   for (const { name, message } of valueProblems(new Map([[IMITATED_RELEASE, releaseText(as ?? '')], ...config])))
     report(['config', name], message);
   return {
     ...Object.fromEntries(Object.entries(cluster).filter(([name]) => !name.startsWith('x-'))),
     ...(cluster.config !== undefined && { config: Object.fromEntries(config) }),
-    ...(dataDir !== undefined && { dataDir: inFolder('dataDir', dataDir) }),
-    ...(from !== undefined && { from: inFolder('from', from) }),
-    ...(compose !== undefined && { compose: [compose].flat().map((each) => inFolder('compose', each)) }),
+    ...(dataDir !== undefined && { dataDir: resolve(folder, dataDir) }),
+    ...(from !== undefined && { from: resolve(folder, from) }),
+    ...(compose !== undefined && { compose: [compose].flat().map((each) => resolve(folder, each)) }),
     ...(remoteStorage !== undefined &&
-      remoteStorage !== 'memory' && { remoteStorage: inFolder('remoteStorage', remoteStorage) }),
+      remoteStorage !== 'memory' && {
+        remoteStorage: remoteStorage.includes('://') ? remoteStorage : resolve(folder, remoteStorage),
+      }),
+    ...(origins && { [ORIGINS]: new Map(origins) }),
   };
 }
 
 /** @param contents their `matrix` fits the schema */
 export const matrixMistakes = (contents: Contents): Mistake[] =>
   [...matrixOf([contents])].flatMap(([axis, values]) => {
-    const text = ONLY_CONFIG_FLAGS.test(axis)
+    const text = ['file', 'machine'].includes(effectOf(axis))
       ? `a file cannot set ${axis}: use the flag --matrix`
       : axisProblem(axis, values);
     return text === undefined ? [] : { path: ['matrix', axis], text };

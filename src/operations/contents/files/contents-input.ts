@@ -1,6 +1,6 @@
 /** Reads contents files, and checks the form of contents. */
 import { dirname, resolve } from 'node:path';
-import { decodeTextFile, shortened } from '../../../base/index.ts';
+import { decodeTextFile, Repository, shortened } from '../../../base/index.ts';
 import { checkedTime, isPlainObject, parseExactJson, parseJsonWith } from '../../../schemas/serde/index.ts';
 import {
   anyObject,
@@ -20,6 +20,8 @@ import type { Contents, RecordFile } from '../../target/index.ts';
 import { keepSource, placeInList } from './record-places.ts';
 import { withImports } from './schema-imports.ts';
 import { wantedBy } from './wanted.ts';
+import { insideOf, repositoryOf } from './repository-files.ts';
+import type { Origin } from '../../../start/settings/index.ts';
 
 /** The parser of YAML needs about a second for each MiB. */
 export const MAX_YAML_BYTES = 8 * 1024 * 1024;
@@ -72,10 +74,12 @@ export async function documentsOf(path: string, bytes: Buffer): Promise<Contents
 /**
  * Reads and checks JSON or YAML files, with one result for each document. Rejects with ContentsError, which has the path and the reason.
  * @param sources paths, or contents that need no reading
+ * @param projectFile the source that the user has not named. It may lead only to files of its repository
  */
 export async function readAllContents(
   sources: readonly (string | Contents)[],
   variables: Variables = process.env,
+  projectFile?: string,
 ): Promise<Contents[]> {
   const all: Contents[] = [];
   const imported = new Map<string, SchemaFile>();
@@ -90,11 +94,12 @@ export async function readAllContents(
         );
         all.push(await withImports({ ...contents, ...(cluster && { cluster }) }, undefined, imported));
       } else {
-        const bytes = readFile(source);
+        const limit = source === projectFile ? repositoryOf(source) : undefined;
+        const bytes = readFile(insideOf(limit, source));
         const documents = await documentsOf(source, bytes);
         if (documents.length === 0) throw new Error(`${source} is empty`);
         for (const each of documents)
-          all.push(await withImports(await contentsOf(source, bytes, each, variables), source, imported));
+          all.push(await withImports(await contentsOf(source, bytes, each, variables, limit), source, imported, limit));
       }
     // Finds contradictions, so that a start is refused before it changes a folder.
     wantedBy(all);
@@ -114,9 +119,14 @@ function mistakesOf(contents: Contents): Mistake[] {
 }
 
 /** @param found gets further mistakes */
-const clusterIn = ({ cluster }: Contents, folder: string, found: Mistake[]): Contents['cluster'] =>
+const clusterIn = (
+  { cluster }: Contents,
+  folder: string,
+  found: Mistake[],
+  originOf?: (path: Path) => Origin,
+): Contents['cluster'] =>
   cluster && found.every(({ path }) => path[0] !== 'cluster')
-    ? checkedCluster(cluster, folder, (each) => found.push(each))
+    ? checkedCluster(cluster, folder, (each) => found.push(each), originOf)
     : undefined;
 
 /** Throws the mistakes. Replaces the parts that are null by empty ones. */
@@ -131,13 +141,15 @@ async function contentsOf(
   bytes: Buffer,
   document: ContentsDocument,
   variables: Variables,
+  limit: Repository | undefined,
 ): Promise<Contents> {
   keepLongConfigs(document.value);
   check(anyObject, document.value, path);
   const given = document.value as Contents;
   const found = mistakesOf(given);
   const users = withPasswords(given.users, variables, (mistake) => found.push(mistake));
-  const cluster = clusterIn(given, dirname(path), found);
+  const repository = limit ?? repositoryOf(path);
+  const cluster = clusterIn(given, dirname(path), found, (place) => ({ repository, place: () => sourceOf(place) }));
   const isSmallJson = document.lineOf === undefined && bytes.length <= MAX_EXAMINED_JSON_BYTES;
   const needsLines = found.length > 0 && isSmallJson;
   const { lineOf } = (needsLines ? (await yamlOf(path, bytes).catch(() => []))[0] : undefined) ?? document;
@@ -155,7 +167,7 @@ async function contentsOf(
     keepWrittenNumbers(records, document);
     for (const part of [...Object.values<unknown>(schemas).flat(), ...Object.values(records)])
       if (isPlainObject(part) && typeof part['file'] === 'string')
-        Object.assign(part, { file: resolve(dirname(path), part['file']) });
+        Object.assign(part, { file: insideOf(limit, resolve(dirname(path), part['file'])) });
   } catch (cause) {
     throw new Error(`${path}: ${(cause as Error).message}`, { cause });
   }

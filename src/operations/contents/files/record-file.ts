@@ -22,7 +22,7 @@ import {
 } from '../../target/index.ts';
 import { readFile } from '../../../input/index.ts';
 import { isRecordFile } from './contents-input.ts';
-import { placeInList } from './record-places.ts';
+import { isFromFile, placeInList } from './record-places.ts';
 
 export interface PlacedRecord extends RecordToAppend {
   /** Its line in a file, or its number in a list. */
@@ -39,9 +39,22 @@ export async function* recordsInSteps(
   if (isRecordFile(given)) yield* readRecordFile(target, topic, given, onWarning);
   else {
     const encoded = await encodeRecords(target, topic, given, (place) => placeInList(topic, given, place));
+    const ids = idCheckOf(target, topic);
+    // The code of a test can send a wrong id on purpose.
+    for (const [at, record] of isFromFile(given) ? encoded.entries() : [])
+      await ids.check(record)?.catch((cause: unknown) => {
+        throw new Error(`${placeInList(topic, given, at + 1)}: ${messageOf(cause)}`, { cause });
+      });
     yield encoded.map((record, at) => Object.assign(record, { place: at + 1 }));
   }
 }
+
+const idCheckOf = (target: ClusterAccess, topic: string): IdCheck =>
+  new IdCheck(
+    async () => registryOf(target),
+    topic,
+    (part) => `${part === 'key' ? 'keySchema' : 'schema'}: true encodes JSON with that subject`,
+  );
 
 export async function recordsOf(...args: Parameters<typeof recordsInSteps>): Promise<RecordToAppend[]> {
   const steps: RecordToAppend[][] = [];
@@ -69,11 +82,7 @@ async function* readRecordFile(
       message: undefined,
     };
   };
-  const ids = new IdCheck(
-    async () => registryOf(target),
-    topic,
-    (part) => `${part === 'key' ? 'keySchema' : 'schema'}: true encodes JSON with that subject`,
-  );
+  const ids = idCheckOf(target, topic);
   let line: number | undefined;
   let [count, malformed, firstMalformed] = [0, 0, 0];
   let stray: string[] = [];

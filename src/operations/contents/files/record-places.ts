@@ -13,3 +13,5 @@ export function placeInList(topic: string, records: object, place: number): stri
   const source = Reflect.get(records, SOURCE) as Source | undefined;
   return `${source === undefined ? '' : `${source(place - 1)}: `}records.${topic}, record ${place}`;
 }
+
+export const isFromFile = (records: object): boolean => SOURCE in records;

@@ -1,9 +1,10 @@
 import { dirname, resolve } from 'node:path';
-import { decodeTextFile, diskFileSystem, silentLogger } from '../../../base/index.ts';
+import { decodeTextFile, Repository, silentLogger } from '../../../base/index.ts';
 import { readFile, warn } from '../../../input/index.ts';
 import { readSchemaSet, type SchemaFile } from '../../../schemas/registry/index.ts';
 import type { Contents, SchemaToRegister } from '../../target/index.ts';
 import { schemaTypeIn } from './schemas.ts';
+import { filesOf } from './repository-files.ts';
 
 const referencesOf = ({ imports }: SchemaFile, root: string): NonNullable<SchemaToRegister['references']> =>
   imports.map(({ name, subjectFor }) => ({ name, subject: subjectFor(root) }));
@@ -11,12 +12,14 @@ const referencesOf = ({ imports }: SchemaFile, root: string): NonNullable<Schema
 /**
  * Adds a subject for each file that a schema file without `references` imports.
  * @param source the path of the contents file
+ * @param limit the repository in which the imports must be
  * @param texts the files that other contents have imported, by subject
  */
 export async function withImports(
   contents: Contents,
   source: string | undefined,
   texts: Map<string, SchemaFile>,
+  limit?: Repository,
 ): Promise<Contents> {
   if (contents.schemas === undefined) return contents;
   const schemas = new Map<string, SchemaToRegister[]>();
@@ -36,7 +39,7 @@ export async function withImports(
         schemaType,
         { path: entry.file, text: decodeTextFile(readFile(entry.file), entry.file) },
         {
-          fs: diskFileSystem,
+          fs: filesOf(limit),
           cwd: resolve(dirname(source ?? '.')),
           importPaths: entry.importPaths ?? [],
           advice: 'name its folder in importPaths',

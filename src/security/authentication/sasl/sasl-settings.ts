@@ -7,14 +7,21 @@ import { awsMskIam, awsTokens } from './aws-msk-iam.ts';
 import { oauthBearer } from './oauthbearer.ts';
 import { settingForSignedTokens, signedTokens, unsecuredTokens } from '../oauth/token-validation.ts';
 import { plain } from './plain.ts';
-import { scram, type ScramName } from './scram.ts';
+import { scram, type ScramCredentialSource, type ScramName } from './scram.ts';
+import { generatedPasswordOf, generatedScramSecret } from './generated-passwords.ts';
 
 type Reader = (config: MechanismConfig, environment: SaslEnvironment) => SaslMechanism;
 
 const scramReader =
   (name: ScramName): Reader =>
-  ({ config }, { credentialsFor, random }) =>
-    scram(name, { credentials: credentialsFor(name), random, takesLongerNonce: imitatesBeforeKafka4(config) });
+  ({ config, jaas }, { credentialsFor, random }) => {
+    const stored = credentialsFor(name);
+    const credentials: ScramCredentialSource = {
+      ofUser: (user) => stored.ofUser(user) ?? generatedScramSecret(jaas, name, user),
+      ofToken: (id) => stored.ofToken(id),
+    };
+    return scram(name, { credentials, random, takesLongerNonce: imitatesBeforeKafka4(config) });
+  };
 
 const SCRAM_MODULE = 'org.apache.kafka.common.security.scram.ScramLoginModule';
 const BEARER_MODULE = 'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule';
@@ -29,9 +36,9 @@ const UNSECURED_TOKENS =
   'org.apache.kafka.common.security.oauthbearer.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler';
 
 const userOption =
-  ({ options }: JaasModule) =>
+  (jaas: JaasModule) =>
   (name: string): string | undefined =>
-    options.get(`user_${name}`);
+    jaas.options.get(`user_${name}`) ?? generatedPasswordOf(jaas, name);
 
 interface MechanismReader {
   /** Accepted login modules. Error messages suggest the first one. */

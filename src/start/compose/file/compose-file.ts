@@ -1,7 +1,7 @@
 /** Reads compose files with their variables, `include` and `extends` (Compose Specification). compat-tests/tools/compose compares it with Compose. */
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import type * as v from 'valibot';
-import { decodeTextFile, diskFileSystem, isFileError, messageOf } from '../../../base/index.ts';
+import { decodeTextFile, diskFileSystem, isFileError, messageOf, Repository } from '../../../base/index.ts';
 import { parseYaml, type YamlDocument } from '../../../adapters/yaml/index.ts';
 import { refuse, type Variables } from '../../image/index.ts';
 import { isAccessible } from '../../settings/index.ts';
@@ -57,10 +57,11 @@ const scopeOf = (variables: Variables): Scope => ({ variables, unset: new Set() 
 /**
  * Later files change the services of earlier ones, and their paths start at the folder of the first. Throws UnusableConfigError.
  * @param environment takes precedence over `.env`
+ * @param limit the repository in which all files must be, unless the user has named the compose file
  */
-export function readProject(files: readonly string[], environment: Variables): Project {
+export function readProject(files: readonly string[], environment: Variables, limit?: Repository): Project {
   const folder = resolve(dirname(files[0] ?? ''));
-  const reader = new Reader();
+  const reader = new Reader(limit);
   const chosen = environment['COMPOSE_ENV_FILES']?.split(',').filter(Boolean) ?? [];
   const isDisabled = /^(1|true)$/i.test(environment['COMPOSE_DISABLE_ENV_FILE'] ?? '');
   const given = reader.variables(chosen.length > 0 || isDisabled ? chosen : dotEnvIn(folder), environment);
@@ -107,9 +108,16 @@ class Reader {
   readonly #documents = new Map<string, Document[]>();
   /** The models of included files, by their paths and variables. */
   readonly #models = new Map<string, Model>();
+  readonly #limit: Repository | undefined;
   #includes = 0;
 
+  constructor(limit: Repository | undefined) {
+    this.#limit = limit;
+  }
+
   text(path: string): string {
+    if (this.#limit?.contains(path) === false)
+      refuse(path, `is outside the repository ${this.#limit.root}. To allow it, use the flag --compose`);
     try {
       if ((diskFileSystem.info(path)?.size ?? 0) > MAX_FILE_BYTES) refuse(path, 'is larger than 1 MiB');
       const text = this.#texts.get(path) ?? decodeTextFile(diskFileSystem.readFile(path), path).replace(/\r\n?/g, '\n');

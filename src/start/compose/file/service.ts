@@ -1,10 +1,9 @@
 /** A service after all files are merged: what its container gets. */
 import { hash } from 'node:crypto';
 import { join, posix } from 'node:path';
-import { decodeLeniently, diskFileSystem, isFileError, MAX_PORT, writePrivateFiles } from '../../../base/index.ts';
+import { decodeLeniently, diskFileSystem, isFileError, MAX_PORT, PrivateFolder } from '../../../base/index.ts';
 import { refuse, type ContainerDescription, type Variables } from '../../image/index.ts';
 import { isAccessible } from '../../settings/index.ts';
-import { temporaryFolder } from '../../process/index.ts';
 import { commandWords, type Definition, type Mount } from './definition.ts';
 import { readEnvFile, readRawEnvFile, type Scope } from './interpolation.ts';
 import type { Trace } from './calls.ts';
@@ -49,6 +48,8 @@ export interface Service extends ContainerDescription {
   readonly unknownKeys: Readonly<Record<string, string>>;
   /** That of its main command, after `withTraces`. */
   readonly trace?: Trace | undefined;
+  /** Whether a mounted path of this machine may be read. Undefined if all may. */
+  readonly mayRead?: ((path: string) => boolean) | undefined;
 }
 
 export interface Model {
@@ -208,23 +209,24 @@ export function mountAt({ mounts }: Service, path: string): readonly [string, Mo
     .sort(([one], [other]) => other.length - one.length)[0];
 }
 
-let folderOfFiles: string | undefined;
+let folderOfFiles: PrivateFolder | undefined;
 
 /** A file that only this user can read, and that is removed at the exit. */
 export function fileWith(content: string | Buffer): string {
-  const [folder, name] = [(folderOfFiles ??= temporaryFolder()), hash('sha256', content)];
-  if (!isAccessible(join(folder, name))) writePrivateFiles(folder, { [name]: content });
-  return join(folder, name);
+  const folder = (folderOfFiles ??= PrivateFolder.temporary().create());
+  const name = hash('sha256', content);
+  return isAccessible(folder.pathOf(name)) ? folder.pathOf(name) : folder.write(name, content);
 }
 
 /** Undefined if no file of this machine, config or secret is mounted there. */
 export function pathOnHost(service: Service, path: string): string | undefined {
   const [target = '', mount] = mountAt(service, path) ?? [];
   if (mount === undefined || 'volume' in mount) return undefined;
-  return join(
+  const onHost = join(
     'path' in mount ? mount.path : fileWith(mount.content),
     posix.resolve('/', path.trim()).slice(target.length),
   );
+  return 'path' in mount && service.mayRead?.(onHost) === false ? undefined : onHost;
 }
 
 export function isMountedFolder(service: Service, path: string): boolean {

@@ -1,6 +1,5 @@
 /** Turns the containers of Kafka and Redpanda into brokers, and finds the cluster of each. */
-import { join } from 'node:path';
-import { silentLogger } from '../../../base/index.ts';
+import { SharedFolder, silentLogger } from '../../../base/index.ts';
 import {
   clusterProperties,
   mergeProperties,
@@ -86,8 +85,9 @@ export class Brokers {
     return this.clusterOf(container)?.nodes?.brokers().length ?? 0;
   }
 
-  evidenceFolderOf({ service }: HostedContainer): string | undefined {
-    return this.#options.evidence && join(this.#options.evidence, 'containers', service.name);
+  evidenceFolderOf({ service }: HostedContainer): SharedFolder | undefined {
+    const { evidence } = this.#options;
+    return evidence === undefined ? undefined : new SharedFolder(evidence).folder('containers').folder(service.name);
   }
 
   /** Runs a script of Apache Kafka with all rights. */

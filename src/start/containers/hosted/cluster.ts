@@ -1,6 +1,5 @@
 /** A cluster that the brokers of containers form. */
-import { join } from 'node:path';
-import { Sequence, systemClock, systemRandom, within, writeReport } from '../../../base/index.ts';
+import { Sequence, SharedFolder, systemClock, systemRandom, within } from '../../../base/index.ts';
 import { splitList, type Properties } from '../../../config/index.ts';
 import { kitOf, type Kit } from '../../../test-kit/index.ts';
 import { refuse } from '../../image/index.ts';
@@ -24,9 +23,9 @@ export class Cluster {
   readonly #quorumSize: number;
   /** The ids of the voters that have run, and are now stopped or paused. */
   readonly #absent = new Set<number>();
-  readonly #evidenceFolder: string | undefined;
+  readonly #evidenceFolder: SharedFolder | undefined;
 
-  constructor(given: Properties, canGrow: boolean, evidenceFolder: string | undefined) {
+  constructor(given: Properties, canGrow: boolean, evidenceFolder: SharedFolder | undefined) {
     this.canGrow = canGrow;
     this.#quorumSize = splitList(given.get('controller.quorum.voters') ?? '').length;
     this.#evidenceFolder = evidenceFolder;
@@ -99,8 +98,6 @@ export class Cluster {
   }
 
   async #saveEvidence(): Promise<void> {
-    if (this.#evidenceFolder === undefined) return;
-    for (const [name, text] of Object.entries((await this.running?.evidence?.()) ?? {}))
-      writeReport(join(this.#evidenceFolder, name), text);
+    this.#evidenceFolder?.write((await this.running?.evidence?.()) ?? {});
   }
 }

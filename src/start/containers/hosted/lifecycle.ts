@@ -1,7 +1,6 @@
 /** Starts, stops and removes the containers of this process, and runs their commands. */
 import { once } from 'node:events';
-import { join } from 'node:path';
-import { messageOf, probePort, Sequence, systemClock, systemRandom, within, writeReport } from '../../../base/index.ts';
+import { messageOf, probePort, Sequence, systemClock, systemRandom, within } from '../../../base/index.ts';
 import { refusedLine, type Live, type PublishedPort } from '../../compose/index.ts';
 import { unpack } from './archives.ts';
 import type { BrokersOptions } from './brokers.ts';
@@ -144,7 +143,7 @@ export class Lifecycle {
       for (const { port } of container.service.ports) this.#givenPorts.delete(port);
       container.emit('removed');
       const folder = container.role === 'ryuk' ? undefined : this.#servers.brokers.evidenceFolderOf(container);
-      if (folder) writeReport(join(folder, 'container.log'), container.log.lines.map(({ text }) => text).join(''));
+      folder?.write({ 'container.log': container.log.lines.map(({ text }) => text).join('') });
     });
   }
 

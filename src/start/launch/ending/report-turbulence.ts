@@ -1,8 +1,8 @@
-import { appendLine, counted } from '../../../base/index.ts';
+import { counted } from '../../../base/index.ts';
 import type { StartOptions } from '../../settings/index.ts';
 import { printError } from '../../process/index.ts';
 import type { RunningBrokers } from '../runners/running.ts';
-import type { TestBrokerReport } from '../plan/test-brokers.ts';
+import { addNote, type TestBrokerReport } from '../plan/test-brokers.ts';
 
 const EXIT_FAILED = 1;
 const NO_CLIENT =
@@ -17,7 +17,7 @@ export function reportTurbulence(
 ): number {
   const { describeTurbulence, unusedFaults } = running;
   const hasHadClients = ofTests.length > 0 || running.hasHadClients?.();
-  if (cell !== undefined && hasHadClients === false) appendLine(cell.notesFile, 'no Kafka client has connected');
+  if (cell !== undefined && hasHadClients === false) addNote(cell, 'no Kafka client has connected');
   for (const rule of unusedFaults?.() ?? [])
     printError(new Error(`warning: this rule of --faults has changed no request, and so has tested nothing: ${rule}`));
   const done = describeTurbulence?.();

@@ -1,6 +1,6 @@
 /** Translates a compose file into the options of one start for each of its clusters. */
-import { resolve } from 'node:path';
-import { diskFileSystem, isLoopback } from '../../../base/index.ts';
+import { dirname, resolve } from 'node:path';
+import { diskFileSystem, Repository, type Logger } from '../../../base/index.ts';
 import { formatAddress } from '../../../adapters/http/index.ts';
 import { listenerForHttp, UnusableConfigError } from '../../../broker/index.ts';
 import { listenerProtocol, mergeProperties } from '../../../config/index.ts';
@@ -11,18 +11,26 @@ import { refuse } from '../../image/index.ts';
 import {
   brokersIn,
   CONFIGS_OF_ONE_NODE,
+  configSettings,
+  dataFolderSettings,
+  gatherConfigs,
   isAccessible,
   isSingleNode,
   LOCAL_CONTROL,
   MEMORY_FOLDER,
+  opensBeyondLoopback,
+  refuseBeyondRepository,
   refuseFile,
   serviceFolder,
   serviceFoldersIn,
   type ComposeOptions,
+  type RepositorySetting,
+  type StartOptions,
 } from '../../settings/index.ts';
 import type { PlanInput } from './plan-input.ts';
 import { exitWith, isUserError } from '../../process/index.ts';
 import { completeOptions, readStartPlan, type StartPlan } from './start-plan.ts';
+import { inputsOf, type Inputs } from '../../project/index.ts';
 
 /** Starts and changes nothing. Rejects with an error whose message is meant for the user. */
 export async function readComposePlan(given: ComposeOptions, input: PlanInput): Promise<StartPlan> {
@@ -40,7 +48,10 @@ export async function readComposePlan(given: ComposeOptions, input: PlanInput): 
   const warnings = new Set([...composition.warnings, ...(dataDir === undefined ? [] : checkFolder(dataDir, clusters))]);
   const logger = { ...input.logger, warn: (text: string) => void warnings.add(text) };
   const plans: StartPlan[] = [];
-  for (const [at, cluster] of clusters.entries()) {
+  const origin = options.origins?.get('compose');
+  for (const [at, written] of clusters.entries()) {
+    const cluster = origin === undefined ? written : withoutWebOrigins(written, logger);
+    refuseBeyondRepository(composeSettingsOf(cluster, options, input.variables));
     const root = memory === true ? undefined : resolve(dataDir ?? cluster.volumeFolder);
     const folders = root === undefined ? [] : nodeFolders(root, cluster.brokers, dataDir !== undefined);
     // The flags for further ports and for contents apply to the first cluster.
@@ -65,7 +76,8 @@ export async function readComposePlan(given: ComposeOptions, input: PlanInput): 
         error.problems.map(({ name, message }) => ({ name, message: `${services}: ${message}` })),
       );
     });
-    if (options.fromFile?.includes('compose') === true && host === undefined) refuseBeyondProject(plan);
+    if (origin !== undefined && host === undefined && opensBeyondLoopback(plan.brokers))
+      refuse('cluster.compose', 'names a file with a port beyond loopback. To allow it, use the flag --compose');
     const { clusterId } = cluster;
     plans.push({
       ...plan,
@@ -97,7 +109,9 @@ export async function readContainerPlan(
 ): Promise<StartPlan> {
   const { proxyPort: _, ...options } = optionsOf(cluster, flags, [], canGrow);
   const plan = await readStartPlan(options, { logger, variables: {} });
-  if (reachesBeyond(plan)) refuse('the container', 'has a remote storage, or a port beyond loopback');
+  const hasStorage = plan.brokers.some(({ remoteStorage }) => (remoteStorage?.location.kind ?? 'memory') !== 'memory');
+  if (hasStorage || opensBeyondLoopback(plan.brokers))
+    refuse('the container', 'has a remote storage, or a port beyond loopback');
   return { ...plan, newClusterId: cluster.clusterId };
 }
 
@@ -141,19 +155,49 @@ function optionsOf(
   };
 }
 
-function reachesBeyond({ brokers, schemaRegistry }: StartPlan): boolean {
-  const open = [schemaRegistry, ...brokers.flatMap(({ listeners, metrics }) => [...listeners, metrics.listener])];
-  const hasStorage = brokers.some(({ remoteStorage }) => (remoteStorage?.location.kind ?? 'memory') !== 'memory');
-  return open.some((each) => each !== undefined && !isLoopback(each.host)) || hasStorage;
+/** The planner has chosen these for this machine, or has taken them from a mount. */
+const PLANNED_CONFIG = /^(advertised\.)?listeners$|ssl\.(key|trust)store\.location$/;
+
+/** The folder of the volumes, and the configs of a compose file that the user has not named. */
+function* composeSettingsOf(
+  cluster: ComposeCluster,
+  options: ComposeOptions,
+  variables: NodeJS.ProcessEnv,
+): Generator<RepositorySetting> {
+  const { volumeFolder, brokers } = cluster;
+  const origin = options.origins?.get('compose');
+  const repository = origin?.repository ?? Repository.around(dirname(options.compose[0] ?? ''));
+  if (repository !== undefined && (options.dataDir ?? options.memory) === undefined)
+    yield* dataFolderSettings(
+      { repository, place: () => volumeFolder },
+      'the data folder',
+      volumeFolder,
+      'the flag --data-dir',
+    );
+  if (origin === undefined) return;
+  const { given } = gatherConfigs(
+    options,
+    Object.fromEntries(Object.entries(variables).filter(([name]) => name.startsWith('OTTLA_'))),
+  );
+  for (const { service, configs } of brokers) {
+    const written = [...configs].filter(([name, value]) => !PLANNED_CONFIG.test(name) && given.get(name) !== value);
+    yield* configSettings(new Map(written), { ...origin, place: () => `the service ${service}` }, 'the flag --compose');
+  }
 }
 
-/** A contents file has named the compose file, so the limits of `cluster` hold for its variables too. */
-function refuseBeyondProject(plan: StartPlan): void {
-  if (reachesBeyond(plan))
-    refuse(
-      'cluster.compose',
-      'names a file with a remote storage, or with a port beyond loopback: start it with --compose',
-    );
+/** Many compose files let every web page use their registry or proxy, which a repository may not do. */
+function withoutWebOrigins(cluster: ComposeCluster, logger: Logger): ComposeCluster {
+  const isOrigin = (name: string): boolean => name === registryConfigs.allowedOrigins;
+  if (cluster.proxyOrigins === undefined && !cluster.brokers.some(({ configs }) => configs.keys().some(isOrigin)))
+    return cluster;
+  logger.warn(
+    'web pages of other origins cannot use the schema registry and the HTTP proxy. To allow that, use the flag --compose',
+  );
+  const brokers = cluster.brokers.map((each) => ({
+    ...each,
+    configs: new Map([...each.configs].filter(([name]) => !isOrigin(name))),
+  }));
+  return { ...cluster, brokers, proxyOrigins: undefined };
 }
 
 /** `ottla compose-override`. */
@@ -185,4 +229,11 @@ function checkFolder(folder: string, clusters: readonly ComposeCluster[]): strin
   return unused.length === 0
     ? []
     : [`${folder} has the data of services that the file does not have, which stay unused: ${unused.join(', ')}`];
+}
+
+/** What a start with these options would depend on. Rejects as the planner does. @param folder that of the project */
+export async function askedInputs(options: StartOptions, files: readonly string[], folder?: string): Promise<Inputs> {
+  if (options.mode !== 'compose') return inputsOf(options, files, undefined, folder);
+  const { readCompose } = await import('../../compose/index.ts');
+  return inputsOf(options, files, (await readCompose(options, process.env)).sources, folder);
 }

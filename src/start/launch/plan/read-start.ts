@@ -1,20 +1,18 @@
 /** Reads the files that a start names, and the file of its project. */
 import { dirname, relative, resolve } from 'node:path';
-import { isInside, realPath } from '../../../base/index.ts';
+import { realPath } from '../../../base/index.ts';
 import type { Contents } from '../../../operations/target/index.ts';
 import { refuse } from '../../image/index.ts';
 import { PROJECT_FILE, projectFileOf } from '../../project/index.ts';
 import {
-  DEFAULT_DATA_DIR,
-  DEFAULT_SECURE_FOLDER,
   clusterOf,
   isAccessible,
   matrixOf,
   resolveStart,
   withCell,
-  type Matrix,
   type Caller,
   type ContentsSource,
+  type Matrix,
   type StartFlags,
   type StartOptions,
 } from '../../settings/index.ts';
@@ -29,6 +27,13 @@ export interface Start {
   readonly matrix?: Matrix;
 }
 
+/** Rejects with ContentsError. @param projectFile the one among the sources that the user has not named */
+export type ReadContents = (
+  sources: readonly ContentsSource[],
+  variables: NodeJS.ProcessEnv,
+  projectFile?: string,
+) => Promise<Contents[]>;
+
 /** Whether there is anything to load. */
 export const hasContents = (contents: Contents): boolean =>
   Object.keys(contents).some((name) => !/^(cluster$|matrix$|\$schema$|x-)/.test(name));
@@ -40,7 +45,7 @@ export const hasContents = (contents: Contents): boolean =>
 export async function readStart(
   given: StartFlags,
   caller: Exclude<Caller, 'kit'>,
-  readContents: (sources: readonly ContentsSource[]) => Promise<Contents[]>,
+  readContents: ReadContents,
   readsProjectFile: boolean,
 ): Promise<Start> {
   if (given.detach === true) refuseStreams(given);
@@ -53,13 +58,12 @@ export async function readStart(
   const isNamed = projectPath === undefined || named.some((path) => realPath(resolve(path)) === realPath(projectPath));
   const paths = isNamed ? named : [relative('.', projectPath), ...named];
   const sources = topics === undefined ? paths : [...paths, { topics }];
-  const all = sources.length === 0 ? [] : await readContents(sources);
+  const all = sources.length === 0 ? [] : await readContents(sources, process.env, isNamed ? undefined : paths[0]);
   const contents = all.filter(hasContents);
   const warnings =
     found === undefined && given.startedBy === undefined && readsProjectFile && isAccessible('ottla.yml')
       ? [`ottla.yml is not read: name it ${PROJECT_FILE}`]
       : [];
-  if (projectPath !== undefined && caller === 'start') refuseLinks(flags);
   const read = {
     ...others,
     projectPath,
@@ -70,17 +74,6 @@ export async function readStart(
   const inCell = isOfTest ? withCellOfRun(read, clusterOf(all)) : given.cell ? withCell(read, given.cell.values) : read;
   const options = resolveStart(inCell, caller, all, (text) => warnings.push(text));
   return { options, contents, warnings, matrix: matrixOf(all) };
-}
-
-/** A clone can have a link in the place of a default folder. */
-function refuseLinks({ dataDir, memory, secure }: StartFlags): void {
-  const forData = (dataDir ?? memory) === undefined ? [DEFAULT_DATA_DIR, 'ottla-volumes'] : [];
-  for (const path of [...forData, ...(typeof secure === 'string' ? [] : [DEFAULT_SECURE_FOLDER])])
-    if (!isInside(realPath(resolve(path)), realPath('.')))
-      refuse(
-        path,
-        `leads out of the project: to use that folder, name it with ${path === DEFAULT_SECURE_FOLDER ? '--secure' : '--data-dir'}`,
-      );
 }
 
 function refuseStreams(flags: StartFlags): void {

@@ -1,36 +1,45 @@
 import { hostname } from 'node:os';
-import { basename, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { STANDARD_AUTHORIZER } from '../../../security/authorization/index.ts';
-import { diskFileSystem, shellWord, systemClock, systemRandom, writePrivateFiles } from '../../../base/index.ts';
-import { UnusableConfigError, type NodeSettings } from '../../../broker/index.ts';
-import { listenerProtocol, NODE_LISTENER, readPropertiesFile, type Properties } from '../../../config/index.ts';
 import {
+  diskFileSystem,
+  readFileIfThere,
+  Secret,
+  SharedFolder,
+  shellWord,
+  systemClock,
+  systemRandom,
+  writeNamedFile,
+} from '../../../base/index.ts';
+import { UnusableConfigError, type NodeSettings } from '../../../broker/index.ts';
+import { listenerProtocol, NODE_LISTENER, type Properties } from '../../../config/index.ts';
+import {
+  BROKER_FILE,
   DEFAULT_SECURE_FOLDER,
   gatherConfigs,
   propertiesText,
+  readBrokerFile,
+  SECURE_LISTENERS,
   SUPER_USER,
   wordsOf,
   type StartOptions,
 } from '../../settings/index.ts';
-import { clientFiles, registryModule } from './client-files.ts';
 import { signInBy } from './sign-in-ways.ts';
 import type { PlanInput } from './plan-input.ts';
-import { PLAIN_USERS, signInOf, type SignIn, type SignInWishes } from './sign-in.ts';
+import { PLAIN_USERS, signInOf, type Proof, type SignIn, type SignInWishes } from './sign-in.ts';
+import {
+  CLIENT_FILES,
+  CLIENT_FOLDERS,
+  privateFiles,
+  signInOfUser,
+  writeClients,
+  type ClientSignIn,
+  type Credentials,
+  type StoredClients,
+} from '../../clients/index.ts';
+import { printError } from '../../process/index.ts';
 
-const BROKER_FILE = 'broker.properties';
-/** Has the settings that the broker refuses. */
-export const WRONG_FOLDER = 'wrong';
-const FILES = [
-  BROKER_FILE,
-  'broker.pem',
-  'ca.pem',
-  'client.properties',
-  'admin.properties',
-  'librdkafka.conf',
-  'client.py',
-  'kafkajs.cjs',
-  'schema-registry.cjs',
-];
+const KEY_FILES = [BROKER_FILE, 'broker.pem', 'ca.pem'];
 
 /** A folder with keys, certificates and settings for the broker and its clients (`--secure`). */
 export interface SecureFolder {
@@ -47,6 +56,8 @@ export interface SecureFolder {
    * @param clients who needs these settings
    */
   describe(bootstrapServers: string, registryUrl: string | undefined, clients?: string): string;
+  /** Undefined like `signIn`. */
+  clientSignIn(): ClientSignIn | undefined;
 }
 
 const WITH_ACLS = [
@@ -82,7 +93,7 @@ export async function secureFolder(
   );
   // The super users of the folder's own file stay.
   const properties = new Map([...(acls === true ? WITH_ACLS : []), ...folder.properties]);
-  // A file comes with a clone, and must not open a port to other machines.
+  // A file of a repository must not open a port to other machines.
   const listeners = options.fromFile?.includes('secure') === true ? properties.get('listeners') : undefined;
   if (listeners !== undefined) properties.set('listeners', listeners.replace('://:', '://localhost:'));
   return { ...folder, properties };
@@ -118,16 +129,20 @@ export async function readSecureFolder(
 ): Promise<SecureFolder> {
   const folder = resolve(path);
   const file = `${folder}/${BROKER_FILE}`;
-  let unwritten = diskFileSystem.info(file) === undefined ? await newFiles(folder, host) : undefined;
-  const read = readPropertiesFile(unwritten ? Buffer.from(unwritten[BROKER_FILE]) : diskFileSystem.readFile(file));
-  if (read === undefined) throw new UnusableConfigError([{ name: '--secure', message: `${file} is not a text file` }]);
-  const properties = new Map(read.properties);
-  // The folder may have been moved or copied.
-  for (const [name, own] of Object.entries({
-    'ssl.keystore.location': 'broker.pem',
-    'ssl.truststore.location': 'ca.pem',
-  }))
-    if (properties.get(name)?.endsWith(`${basename(folder)}/${own}`)) properties.set(name, `${folder}/${own}`);
+  const written = readBrokerFile(folder);
+  const files = privateFiles(folder);
+  const ignored = readFileIfThere(diskFileSystem, `${folder}/.gitignore`)?.toString();
+  // Up to release 0.8, only the .gitignore has listed the files of Ottla.
+  const formerFiles =
+    written === undefined || files.hasList
+      ? []
+      : CLIENT_FILES.filter((name) => ignored?.split(/\r?\n/).includes(`/${name}`));
+  files.check([
+    ...(written === undefined ? KEY_FILES : []),
+    ...CLIENT_FILES.filter((name) => !formerFiles.includes(name)),
+  ]);
+  let made = written === undefined ? await newFiles(folder, host) : undefined;
+  const properties = written ?? made?.properties ?? new Map<string, string>();
   const { readJaas } = await import('../../../security/authentication/index.ts');
   const jaas = readJaas(properties.get(PLAIN_USERS) ?? '');
   const plainUsers = Object.fromEntries(
@@ -147,34 +162,40 @@ export async function readSecureFolder(
       : way === undefined
         ? signInOf(...parameters)
         : await signInBy(way, ...parameters);
+  const storedOf = (own: SignIn, bootstrapServers: string, registryUrl?: string): StoredClients => ({
+    way: own.way,
+    protocol: own.protocol,
+    mechanism: own.mechanism,
+    tokenUrl: own.tokens?.url,
+    bootstrapServers,
+    registryUrl,
+    user: credentialsOf(own),
+    superUser: credentialsOf(own.superUser),
+    wrong: own.wrong && { ...credentialsOf(own.wrong), ca: own.wrong.ca },
+    others: own.accounts.map((each) => ({ ...credentialsOf(each), mechanism: each.mechanism })),
+    passwordKey: new Secret(password ?? ''),
+  });
   return {
     path: folder,
     properties: signIn?.properties ?? properties,
     signIn,
+    clientSignIn: () => signIn && signInOfUser(folder, storedOf(signIn, '')),
     write() {
-      if (unwritten !== undefined) {
-        // Another start may have been faster.
-        refuseUsedFolder(folder);
-        writePrivateFiles(folder, unwritten);
-        unwritten = undefined;
-      }
-      ignoreInGit(folder, way === undefined ? FILES : [...FILES, 'client.pem', 'admin.pem', 'token.jwt', WRONG_FOLDER]);
+      // Another start may have been faster.
+      if (made !== undefined && diskFileSystem.info(file) !== undefined)
+        throw new UnusableConfigError([
+          { name: '--secure', message: `--secure would overwrite ${file}: start again to use it` },
+        ]);
+      if (formerFiles.length > 0) files.adopt(formerFiles.splice(0));
+      new SharedFolder(folder, { isPrivate: true, syncs: true }).write(made?.files ?? {});
+      made = undefined;
+      ignoreInGit(folder);
     },
     describe: (bootstrapServers, registryUrl, clients = 'Clients') => {
       if (signIn === undefined) return `${clients} need TLS and a password`;
-      const options = { folder, bootstrapServers, registryUrl, ...signIn };
       const isAdmin = signIn.username === SUPER_USER;
       const hasTls = signIn.protocol !== 'SASL_PLAINTEXT';
-      writePrivateFiles(folder, {
-        ...(!isAdmin && clientFiles({ ...options, ...signIn.superUser }, 'admin')),
-        ...clientFiles(options),
-        ...(registryUrl && { 'schema-registry.cjs': registryModule(options) }),
-      });
-      const [ofWrong, { wrong }] = [`${folder}/${WRONG_FOLDER}`, signIn];
-      if (wrong !== undefined) {
-        const ca = wrong.ca ?? diskFileSystem.readFile(`${folder}/ca.pem`).toString();
-        writePrivateFiles(ofWrong, { ...clientFiles({ ...options, ...wrong, folder: ofWrong }), 'ca.pem': ca });
-      }
+      writeClients(folder, storedOf(signIn, bootstrapServers, registryUrl));
       const inShell = (name: string): string => shellWord(`${folder}/${name}`);
       const inCode = (name: string): string => `'${folder.replace(/['\\]/g, '\\$&')}/${name}'`;
       return [
@@ -196,29 +217,38 @@ export async function readSecureFolder(
   };
 }
 
-/** Lists the files by name, because the folder may have other files of the user. Keeps the lines of an existing `.gitignore`. */
-function ignoreInGit(folder: string, files: readonly string[]): void {
-  const path = `${folder}/.gitignore`;
-  const before =
-    diskFileSystem.info(path) === undefined ? '/.gitignore\n' : diskFileSystem.readFile(path).toString('utf8');
-  const lines = before.split(/\r?\n/);
-  const missing = files.map((name) => `/${name}`).filter((line) => !lines.includes(line));
-  if (missing.length > 0) writePrivateFiles(folder, { '.gitignore': [before.trimEnd(), ...missing, ''].join('\n') });
-}
+const credentialsOf = ({ username, password, key, cert, token, scope }: Proof): Credentials => ({
+  username,
+  password: new Secret(password),
+  key: key === undefined ? key : new Secret(key),
+  cert,
+  token: token === undefined ? token : new Secret(token),
+  scope,
+});
 
-function refuseUsedFolder(folder: string): void {
-  const existing = FILES.find((name) => diskFileSystem.info(`${folder}/${name}`) !== undefined);
-  if (existing !== undefined) {
-    const message = `--secure would overwrite ${folder}/${existing}: name another folder, or remove the file`;
-    throw new UnusableConfigError([{ name: '--secure', message }]);
-  }
+/** Lists the files by name, because the folder may have other files of the user. Keeps the lines of an existing `.gitignore`. */
+function ignoreInGit(folder: string): void {
+  const path = `${folder}/.gitignore`;
+  const before = readFileIfThere(diskFileSystem, path)?.toString();
+  const lines = before?.split(/\r?\n/) ?? [];
+  const names = [
+    ...(before === undefined ? ['.gitignore'] : []),
+    SharedFolder.LIST,
+    ...KEY_FILES,
+    ...CLIENT_FILES,
+    ...CLIENT_FOLDERS,
+  ];
+  const missing = names.map((name) => `/${name}`).filter((line) => !lines.includes(line));
+  if (missing.length === 0) return;
+  writeNamedFile(path, [before?.trimEnd() ?? [], missing, ''].flat().join('\n'), { isPrivate: true });
+  if (before !== undefined && !lines.includes('/.gitignore'))
+    printError(new Error(`added the names of the keys to ${path}`));
 }
 
 async function newFiles(
   folder: string,
   host: string | undefined,
-): Promise<Record<'ca.pem' | 'broker.pem' | typeof BROKER_FILE, string>> {
-  refuseUsedFolder(folder);
+): Promise<{ readonly properties: Properties; readonly files: Record<string, string> }> {
   const { newSecurity } = await import('../../../security/authentication/certificates/index.ts');
   const password = systemRandom.bytes(18).toString('base64url');
   const isName = host !== undefined && !['', '0.0.0.0', '::', '*'].includes(host);
@@ -227,15 +257,16 @@ async function newFiles(
     { hosts, users: new Map([[SUPER_USER, password]]) },
     { clock: systemClock, random: systemRandom },
   );
-  const settings = [
+  const settings = new Map([
     ...properties,
-    ['listeners', 'SASL_SSL://:9092'],
+    ['listeners', SECURE_LISTENERS],
     ['ssl.keystore.location', `${folder}/broker.pem`],
     ['ssl.truststore.location', `${folder}/ca.pem`],
-  ];
-  return {
+  ]);
+  const files = {
     'ca.pem': authority.certificatePem,
     'broker.pem': server.keyPem + server.certificatePem,
     [BROKER_FILE]: propertiesText(settings),
   };
+  return { properties: settings, files };
 }

@@ -1,15 +1,13 @@
 /** The broker's configs and the clients' proofs for each word of `--sign-in`. */
 import { systemClock, systemRandom } from '../../../base/index.ts';
 import { UnusableConfigError } from '../../../broker/index.ts';
-import { jaasText } from '../../../config/index.ts';
+import { jaasText, PASSWORD_KEY_OPTION } from '../../../config/index.ts';
 import { registryConfigs } from '../../../schemas/registry/index.ts';
 import { MECHANISMS, PROTOCOL, signInOf, type Account, type Proof, type SignIn } from './sign-in.ts';
 import { surroundingRun } from './test-brokers.ts';
+import { hasPassword, IAM_MODULE } from '../../clients/index.ts';
 
-export const IAM_MODULE = 'software.amazon.msk.auth.iam.IAMLoginModule';
 const DAYS = 825;
-
-export const hasPassword = ({ way }: Pick<SignIn, 'way'>): boolean => way === 'plain' || way.startsWith('scram-');
 
 /** Like `signInOf`, for a listener that offers only this way. Rejects with UnusableConfigError. */
 export async function signInBy(
@@ -37,10 +35,10 @@ export async function signInBy(
     // Amazon's libraries read the variables, which have the keys of the surrounding run.
     const { AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret } = process.env;
     if (surroundingRun()?.cell?.values['sign-in'] === way && id && secret) secrets.set(id, secret);
-    const jaas = jaasText(
-      IAM_MODULE,
-      [...secrets].map(([name, text]) => [`user_${name}`, text] as const),
-    );
+    const jaas = jaasText(IAM_MODULE, [
+      ...[...secrets].map(([name, text]) => [`user_${name}`, text] as const),
+      [PASSWORD_KEY_OPTION, owner.password],
+    ]);
     for (const name of ['aws_msk_iam', 'oauthbearer'])
       properties.set(`listener.name.sasl_ssl.${name}.sasl.jaas.config`, jaas);
     const of = (account: Account): Account => ({

@@ -1,7 +1,15 @@
 /** How clients sign in to the listener of `--secure`, which follows the configs and `--user`. */
-import { jaasText, splitList, type Properties } from '../../../config/index.ts';
+import {
+  generatedPassword,
+  jaasText,
+  PASSWORD_KEY_OPTION,
+  splitList,
+  withJaasOption,
+  type Properties,
+} from '../../../config/index.ts';
 import type { TokenIssuer } from '../../../security/authentication/certificates/index.ts';
-import type { SignInWay } from '../../settings/index.ts';
+import { isPrintable, type SignInMethod } from '../../clients/index.ts';
+import { UnusableConfigError } from '../../../broker/index.ts';
 
 export const PROTOCOL = 'security.inter.broker.protocol';
 export const MECHANISMS = 'sasl.enabled.mechanisms';
@@ -25,11 +33,7 @@ export interface Proof extends Account {
   readonly scope?: string;
 }
 
-export interface SignIn extends Proof {
-  readonly way: Exclude<SignInWay, 'none'>;
-  readonly protocol: 'SASL_SSL' | 'SASL_PLAINTEXT' | 'SSL';
-  /** For the ways with a password. */
-  readonly mechanism: (typeof WITH_PASSWORD)[number];
+export interface SignIn extends Proof, SignInMethod {
   /** What the broker refuses. Only for a way that was chosen by its name. */
   readonly wrong?: Proof;
   readonly tokens?: TokenIssuer | undefined;
@@ -38,6 +42,8 @@ export interface SignIn extends Proof {
   /** The passwords that the start must store for SCRAM. */
   readonly users: Readonly<Record<string, string>>;
   readonly superUser: Proof;
+  /** The passwords of the listener and of the contents, with a mechanism that takes them. */
+  readonly accounts: readonly (Account & Pick<SignInMethod, 'mechanism'>)[];
 }
 
 export interface SignInWishes {
@@ -61,18 +67,25 @@ export function signInOf(
   const isChosen = given.has(MECHANISMS) || username !== owner.username;
   const enabled = splitList(given.get(MECHANISMS) ?? listener.get(MECHANISMS) ?? '');
   const mechanism = WITH_PASSWORD.find((each) => enabled.includes(each)) ?? 'PLAIN';
-  // It stays the same over restarts, and tells nothing about that of the super user.
-  const derived = (): string =>
-    process.getBuiltinModule('node:crypto').createHmac('sha256', owner.password).update(username).digest('base64url');
   const passwords = new Map(
     Object.entries({ [owner.username]: owner.password, ...plainUsers, ...(isChosen && users) }),
   );
-  const password = passwords.getOrInsertComputed(username, derived);
-  const properties = new Map(listener);
-  if (isChosen) {
-    const options = [...passwords].map(([name, text]) => [`user_${name}`, text] as const);
-    properties.set(PLAIN_USERS, jaasText('plain.PlainLoginModule', options));
+  const password = passwords.getOrInsertComputed(username, () => generatedPassword(owner.password, username));
+  if (!isPrintable(password)) {
+    const message = `the password of ${username} has a control character, or a space at one end, which the files of clients cannot hold`;
+    throw new UnusableConfigError([{ name: 'users', message }]);
   }
+  const properties = new Map(listener);
+  const key = [PASSWORD_KEY_OPTION, owner.password] as const;
+  const options = [...passwords].map(([name, text]) => [`user_${name}`, text] as const);
+  const written = listener.get(PLAIN_USERS) ?? '';
+  // The user may have added other options, such as those with which brokers sign in.
+  properties.set(
+    PLAIN_USERS,
+    isChosen ? jaasText('plain.PlainLoginModule', [...options, key]) : withJaasOption(written, key),
+  );
+  for (const [name, text] of listener)
+    if (/\.scram-sha-\d+\.sasl\.jaas\.config$/.test(name)) properties.set(name, withJaasOption(text, key));
   const superUser = { ...owner, password: passwords.get(owner.username) ?? owner.password };
   const hasTls = given.get(PROTOCOL)?.trim().toUpperCase() !== 'SASL_PLAINTEXT' || given.has('listeners');
   const hasScram = isChosen && enabled.some((each) => each.startsWith('SCRAM-'));
@@ -85,6 +98,12 @@ export function signInOf(
     properties: hasTls ? properties : withoutTls(properties),
     users: hasScram ? { [superUser.username]: superUser.password, [username]: password } : {},
     superUser,
+    accounts: Object.entries({ ...users, ...Object.fromEntries(passwords) }).map(([name, text]) => ({
+      username: name,
+      password: text,
+      // The users of the contents have only SCRAM credentials, unless the listener has their passwords.
+      mechanism: passwords.has(name) ? mechanism : 'SCRAM-SHA-512',
+    })),
   };
 }
 

@@ -1,8 +1,9 @@
 /** How `ottla run` reaches the brokers that its command starts: a variable has the options, and a folder gets their reports. */
-import { appendLine, diskFileSystem, holdProcess, sleep, systemClock } from '../../../base/index.ts';
+import { diskFileSystem, holdProcess, PrivateFolder, sleep, systemClock } from '../../../base/index.ts';
 import { imitationConfigs } from '../../../server/index.ts';
 import type { ClusterSettings } from '../../../operations/target/index.ts';
-import { valueOfAxis, withCell, type StartFlags, type StartOptions } from '../../settings/index.ts';
+import { valueOfAxis, withCell, type CellOfRun, type StartFlags, type StartOptions } from '../../settings/index.ts';
+import { basename, dirname } from 'node:path';
 
 /** Has a `SurroundingRun` as JSON. The packages for other languages do not pass on variables that begin with `OTTLA_`. */
 export const RUN_VARIABLE = 'RUN_BY_OTTLA';
@@ -48,6 +49,10 @@ export function withOptionsOfRun<Options extends StartOptions>(options: Options)
   };
 }
 
+/** Tells the matrix what a cell has not tested. */
+export const addNote = ({ notesFile }: CellOfRun, note: string): void =>
+  new PrivateFolder(dirname(notesFile)).appendLine(basename(notesFile), note);
+
 /** Why a test broker cannot have the value of an axis; undefined if it can. */
 function obstacleTo(flags: StartFlags, axis: string, value: string): string | undefined {
   const { compose, config, secure, dataDir, from } = flags;
@@ -70,8 +75,7 @@ export function withCellOfRun(flags: StartFlags, ofFiles: ClusterSettings, isClu
   if (cell === undefined) return flags;
   const applied = Object.entries(cell.values).filter(([axis, value]) => {
     const obstacle = obstacleTo(flags, axis, value);
-    if (obstacle !== undefined)
-      appendLine(cell.notesFile, `a test's broker has run without ${axis}=${value}, because ${obstacle}`);
+    if (obstacle !== undefined) addNote(cell, `a test's broker has run without ${axis}=${value}, because ${obstacle}`);
     const staysSingle = axis === 'brokers' && value === '1' && !isCluster && ofFiles.brokers === undefined;
     return obstacle === undefined && !staysSingle;
   });

@@ -4,7 +4,6 @@ import type { Broker, Controller, Environment, NodeSettings } from '../../../bro
 import type { ConsoleTarget } from '../../../front-ends/console/index.ts';
 import type { HttpEndpoint, HttpSecurity } from '../../../adapters/http/index.ts';
 import type {
-  ContentsSource,
   ContentsTarget,
   ControlEndpoint,
   FindingFlags,
@@ -20,6 +19,7 @@ import type { SignIn } from '../plan/sign-in.ts';
 import type { Stoppable, Stopping } from '../../process/index.ts';
 import type { TestBrokerReport } from '../plan/test-brokers.ts';
 import type { Contents } from '../../../operations/target/index.ts';
+import type { ReadContents } from '../plan/read-start.ts';
 
 /** The process of the command. A runner calls `stopping.started` as soon as a signal must stop its nodes cleanly. */
 export interface Host {
@@ -82,8 +82,7 @@ export type ReportFindings = (code: number, ofTests: readonly TestBrokerReport[]
 
 /** The modules `test-kit`, `observing`, `contents` and `kafka-scripts`, which are not in lower layers. Each function loads its code on the first call. */
 export interface TestKit {
-  /** Those of `--contents` and `--topics`. Rejects with ContentsError. */
-  readonly readContents: (sources: readonly ContentsSource[]) => Promise<Contents[]>;
+  readonly readContents: ReadContents;
   /** Runs all nodes in this process, with these contents, to which a reset returns. */
   startControlled(
     plan: ControlledPlan,

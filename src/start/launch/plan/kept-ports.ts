@@ -1,32 +1,8 @@
 /** With `--port 0`, a project's broker takes the ports of its last start again, so that its applications keep their settings. */
 import { probePort, type Logger } from '../../../base/index.ts';
-import { projectAt, type KeptPorts } from '../../project/index.ts';
-import type { StartOptions } from '../../settings/index.ts';
-import type { ReadyEvent } from '../ending/ready-event.ts';
+import { isOfProject, projectAt } from '../../project/index.ts';
 import { withPortsOf } from '../plan/plan.ts';
 import type { StartPlan } from '../plan/start-plan.ts';
-import type { RunningBrokers } from '../runners/running.ts';
-
-/** Whether the broker is that of its project. Those of tests run side by side in one folder. */
-export function isOfProject(options: StartOptions): boolean {
-  const { control, image, startedBy, stopWithStdin, port, memory, dataDir, from, config, properties } = options;
-  if (options.detach === true) return true;
-  if ((control ?? startedBy ?? stopWithStdin ?? image) !== undefined) return false;
-  const hasOwnData = (memory ?? dataDir ?? from ?? properties ?? config?.get('log.dirs')) !== undefined;
-  return port !== 0 || options.fromFile?.includes('port') === true || !hasOwnData;
-}
-
-const portOf = (url: string | undefined): number | undefined => (url ? Number(new URL(url).port) : undefined);
-
-export const portsOf = ({ brokers, registryPort }: RunningBrokers, ready: ReadyEvent): KeptPorts => ({
-  brokers: brokers.map(({ metricsPort }, at) => ({
-    listeners: Object.fromEntries(ready.nodes[at]?.map(({ name, port }) => [name, port]) ?? []),
-    metricsPort,
-  })),
-  registryPort,
-  consolePort: portOf(ready.consoleUrl),
-  proxyPort: portOf(ready.proxyUrl),
-});
 
 /** A service whose port another program has taken meanwhile gets a new one. */
 export async function withKeptPorts(plan: StartPlan, logger: Logger): Promise<StartPlan> {

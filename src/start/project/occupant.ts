@@ -1,8 +1,10 @@
-import { isFileError, isInside, realPath, shellWord } from '../../../base/index.ts';
-import { PROJECT_FILE, runningProjects, servicesOf, type ProjectService } from '../../project/index.ts';
-import type { StartOptions } from '../../settings/index.ts';
-import { ListenError } from '../../../server/index.ts';
-import { LogDirectoryError } from '../../../storage/index.ts';
+import type { ProjectService } from './record.ts';
+import { servicesOf } from './health.ts';
+import type { StartOptions } from '../settings/index.ts';
+import { ListenError } from '../../server/index.ts';
+import { LogDirectoryError } from '../../storage/index.ts';
+import { isFileError, isInside, realPath, shellWord } from '../../base/index.ts';
+import { PROJECT_FILE, runningProjects } from './finding.ts';
 
 const portsOf = (service: ProjectService): number[] => [
   ...[...service.listeners, ...service.registries].map(({ port }) => port),

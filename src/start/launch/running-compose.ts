@@ -1,20 +1,21 @@
 /** `ottla run --compose` beside `ottla start --compose`: the tests have the addresses of the file, so they get that cluster. */
-import type { StartOptions } from '../../settings/index.ts';
-import { holdProcess } from '../../../base/index.ts';
+import { printError } from '../process/index.ts';
+import type { StartOptions } from '../settings/index.ts';
 import {
   differences,
+  filesOfContents,
+  flagInputs,
   healthOf,
   problemsIn,
   ProjectError,
   runningProjects,
   settled,
   type ProjectService,
-} from '../../project/index.ts';
-import { UnusableConfigError } from '../../../broker/index.ts';
-import { printError } from '../../process/index.ts';
-import type { Start } from '../plan/read-start.ts';
-import { filesOfContents, flagInputs } from './inputs.ts';
-import { askedInputs } from './project-start.ts';
+} from '../project/index.ts';
+import type { Start } from './plan/read-start.ts';
+import { askedInputs } from './plan/compose-plan.ts';
+import { UnusableConfigError } from '../../broker/index.ts';
+import { holdProcess } from '../../base/index.ts';
 
 /** These do not concern the brokers. */
 const OF_COMMAND = /^--(no-client-variables|repeat|finding-kinds-file)$/;
@@ -22,7 +23,10 @@ const OF_COMMAND = /^--(no-client-variables|repeat|finding-kinds-file)$/;
 const say = (...lines: string[]): void => printError(new Error(lines.join('\n')));
 
 const startsOf = (options: StartOptions): ReturnType<typeof runningProjects> =>
-  runningProjects(process.env, ({ dataFlags }) => dataFlags?.['--compose'] === flagInputs(options)['--compose']);
+  runningProjects(
+    process.env,
+    ({ dataFlags, folder }) => dataFlags?.['--compose'] === flagInputs(options, folder)['--compose'],
+  );
 
 /** For a run that has its compose file from `cluster`. It shares the developer's cluster only with the flag `--compose`. */
 export async function needsFreePorts(options: StartOptions): Promise<boolean> {
@@ -36,18 +40,18 @@ export async function needsFreePorts(options: StartOptions): Promise<boolean> {
 /** Undefined if no start has these files as they are now. Rejects with UnusableConfigError for a flag that its cluster does not have. */
 export async function runningCompose({ options, contents }: Start): Promise<ProjectService | undefined> {
   if (options.compose === undefined) return undefined;
-  const flags = flagInputs(options);
   const [found] = await startsOf(options);
   if (found?.record.isReady === false) say(`Waiting for the start in ${found.record.folder}.`);
   const record = found && (await settled(found.project));
   if (record?.service === undefined) return undefined;
   const { service, folder } = record;
+  const flags = flagInputs(options, folder);
   const cluster = `the cluster that \`ottla start\` runs in ${folder}`;
   const refused = Object.keys(flags).filter((name) => !OF_COMMAND.test(name) && flags[name] !== service.inputs[name]);
   // With that flag, the start has also read the override file.
   const asRunning =
     options.mode === 'compose' && '--with-services' in service.inputs ? { ...options, withServices: true } : options;
-  const asked = await askedInputs(asRunning, filesOfContents(contents));
+  const asked = await askedInputs(asRunning, filesOfContents(contents), folder);
   const names = Object.keys(asked).filter((name) => !(name in flags));
   // The names that only one side has follow from flags, unless the flags agree.
   const changed = differences(

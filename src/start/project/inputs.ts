@@ -1,11 +1,10 @@
 /** What a start depends on, so that a later call can say what differs. */
 import { join, relative, resolve } from 'node:path';
-import { diskFileSystem, isFileError, realPath } from '../../../base/index.ts';
-import { DIGEST, type Inputs, type StartCall } from '../../project/index.ts';
-import { isSecretConfig } from '../../../config/index.ts';
-import type { Contents } from '../../../operations/target/index.ts';
-import type { Composition } from '../../compose/index.ts';
-import type { StartOptions } from '../../settings/index.ts';
+import { DIGEST, type Inputs } from './differences.ts';
+import { diskFileSystem, isFileError, realPath, Secret } from '../../base/index.ts';
+import type { Contents } from '../../operations/target/index.ts';
+import { flagValue, typedConfigValue, withHiddenSecrets, type StartOptions } from '../settings/index.ts';
+import { pathInProject, type StartCall } from './record.ts';
 
 /** Larger files and folders are compared by their size and time. */
 const MAX_READ_BYTES = 1024 * 1024;
@@ -15,7 +14,6 @@ const OF_BROKERS = /^(KAFKA_|SCHEMA_REGISTRY_|OTTLA_|CLUSTER_ID$)/;
 const OF_CLIENTS =
   /^(KAFKA_(BOOTSTRAP_SERVERS|BROKERS)|SCHEMA_REGISTRY_URL|OTTLA_(PROFILE|PROJECT|COMMAND_CONFIG|DETACHED|PROXY_URL|(CLIENT|CONTROL)_.+))$/;
 const WITH_PATHS = /^--(compose|contents|properties|faults|data-dir|from|secure)$/;
-const WITH_SECRETS = /^--(control-token|console-connect|remote-storage)$/;
 
 const digestOf = (content: string | Buffer): string =>
   DIGEST + process.getBuiltinModule('node:crypto').createHash('sha256').update(content).digest('hex');
@@ -39,17 +37,22 @@ export const filesOfContents = (all: readonly Contents[]): string[] =>
     .flatMap(({ schemas = {}, records = {} }) => [...Object.values(schemas).flat(), ...Object.values(records)])
     .flatMap((part) => ('file' in part ? part.file : []));
 
-export function flagInputs({ givenFlags = new Map() }: StartOptions): Inputs {
+const inputOf = (value: string | Secret): string => (typeof value === 'string' ? value : digestOf(value.reveal()));
+
+/** @param folder that of the project */
+export function flagInputs({ givenFlags = new Map() }: StartOptions, folder = realPath('.')): Inputs {
   const entries = [...givenFlags].flatMap(([flag, value]): (readonly [string, string])[] => {
     if (flag === '--config')
       return [...(value as ReadonlyMap<string, string>)].map(([name, text]) => [
         `${flag} ${name}`,
-        isSecretConfig(name) ? digestOf(text) : text,
+        inputOf(typedConfigValue(name, text)),
       ]);
     if (typeof value === 'boolean') return [[flag, '']];
     const words = [value].flat().map((each) => (typeof each === 'string' ? each : JSON.stringify(each)));
-    const text = (WITH_PATHS.test(flag) ? words.map((path) => realPath(resolve(path))) : words).join(' ');
-    return [[flag, WITH_SECRETS.test(flag) ? digestOf(text) : text]];
+    const text = (
+      WITH_PATHS.test(flag) ? words.map((path) => pathInProject(folder, realPath(resolve(path)))) : words
+    ).join(' ');
+    return [[flag, inputOf(flagValue(flag, text))]];
   });
   return Object.fromEntries(entries);
 }
@@ -59,10 +62,8 @@ const CALLED_IN = realPath('.');
 
 export function callOf(options: StartOptions): StartCall {
   const words = process.argv.slice(3).filter((word) => !/^(-d$|--config-once=)/.test(word));
-  const secrets = Object.entries(flagInputs(options)).filter(([, value]) => value.startsWith(DIGEST));
-  const hasSecret = secrets.some(([flag]) => words.some((word) => word.includes(flag.replace(/^--config /, ''))));
   return {
-    words: hasSecret ? undefined : words,
+    words: withHiddenSecrets(words).every((word, at) => word === words[at]) ? words : undefined,
     variables: variablesOf(options).map(([name]) => name),
     folder: relative(realPath('.'), CALLED_IN),
   };
@@ -79,18 +80,34 @@ const variablesOf = ({ mode }: StartOptions): [string, string | undefined][] =>
     ([name]) => OF_BROKERS.test(name) && !OF_CLIENTS.test(name),
   );
 
+/** The services of a compose file that the start uses, and the paths that they mount. */
+export interface ComposeSources {
+  readonly definitions: readonly { readonly name: string }[];
+  readonly mounted: readonly string[];
+}
+
 /** @param ofContents from `filesOfContents` */
-export function inputsOf(options: StartOptions, ofContents: readonly string[], composition?: Composition): Inputs {
+export function inputsOf(
+  options: StartOptions,
+  ofContents: readonly string[],
+  sources?: ComposeSources,
+  folder = realPath('.'),
+): Inputs {
   const { properties = [], contents = [], faults = [] } = options;
-  const { definitions = [], mounted = [] } = composition?.sources ?? {};
+  const { definitions = [], mounted = [] } = sources ?? {};
   const paths = [properties, contents, faults, ofContents, mounted].flat().map((path) => realPath(resolve(path)));
-  const withMaps = (_: string, value: unknown): unknown => (value instanceof Map ? [...value] : value);
+  const plain = (name: string, value: unknown): unknown =>
+    value instanceof Map
+      ? [...value]
+      : name === 'path' && typeof value === 'string'
+        ? pathInProject(folder, value)
+        : value;
   return {
-    ...flagInputs(options),
+    ...flagInputs(options, folder),
     ...Object.fromEntries([
       ...variablesOf(options).map(([name, value = '']) => [`the variable ${name}`, digestOf(value)] as const),
-      ...paths.map((path) => [path, digestOfPath(path, 1)] as const),
-      ...definitions.map((each) => [`the service ${each.name}`, digestOf(JSON.stringify(each, withMaps))] as const),
+      ...paths.map((path) => [pathInProject(folder, path), digestOfPath(path, 1)] as const),
+      ...definitions.map((each) => [`the service ${each.name}`, digestOf(JSON.stringify(each, plain))] as const),
     ]),
   };
 }
