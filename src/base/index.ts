@@ -76,7 +76,7 @@ export {
   writeNamedFile,
 } from './own-files/index.ts';
 export { isLink, linkIn, Repository } from './repository.ts';
-export { HIDDEN, revealed, Secret } from './secret.ts';
+export { HIDDEN, Secret } from './secret.ts';
 export { NEAR_FILE_LIMIT } from './descriptor-reserve.ts';
 export { diskTraffic, openFileLimit, processStatus } from './process-status.ts';
 export { systemProcesses, type Processes, type RunningProcess } from './processes.ts';

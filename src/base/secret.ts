@@ -21,5 +21,3 @@ export class Secret {
     return HIDDEN;
   }
 }
-
-export const revealed = (value: string | Secret): string => (typeof value === 'string' ? value : value.reveal());

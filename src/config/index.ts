@@ -61,7 +61,7 @@ export {
   remoteStorageDefaults,
   type RemoteStorageSettings,
 } from './remote-storage/read-remote-storage.ts';
-export { resolveVariables } from './sources/config-providers.ts';
+export { hasProviderVariable, resolveVariables } from './sources/config-providers.ts';
 export { isConfigVariable, ottlaEnvironment, readEnvironment } from './sources/environment.ts';
 export { clientJaasOfFile, withJaasFile } from './sources/jaas-file.ts';
 export { mergeProperties } from './sources/merging.ts';

@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { afterAll, beforeEach, expect, test } from '@jest/globals';
 import { Kafka, logLevel, type SASLOptions } from 'kafkajs';
 import { exportCommand } from '../../src/cli/contents/export-command.ts';
 import type { ClusterSettings } from '../../src/operations/target/index.ts';
@@ -13,6 +13,7 @@ import { onTerminal } from '../support/client-command.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ottla-rules-'));
 const file = join(folder, 'ottla.json');
+beforeEach(() => rmSync(file, { force: true }));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 type Source = Pick<TestBroker, 'bootstrapServers' | 'schemaRegistryUrl'>;

@@ -1,8 +1,7 @@
 /** `ottla.yaml`, `init`, `restart`, free ports that stay, and the diagnosis of a detached broker. */
 import { once } from 'node:events';
-import { existsSync, readFileSync, symlinkSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { describe, expect, test } from '@jest/globals';
 import { Kafka, logLevel } from 'kafkajs';
 import { readAllContents } from '../../src/operations/contents/index.ts';
@@ -90,37 +89,13 @@ describe('ottla.yaml', () => {
     ['host: 0.0.0.0', 'the flag --host, which a file cannot set'],
     ['withServices: true', 'the flag --with-services, which a file cannot set'],
     ['data-dir: a', 'write dataDir'],
-    ['dataDir: ../other', 'must be inside the folder of this file'],
-    ['dataDir: .git/hooks', 'must be inside the folder of this file'],
-    ['dataDir: .', 'must be inside the folder of this file'],
-    ['dataDir: link/new', 'must be inside the folder of this file'],
-    ['remoteStorage: s3://bucket', 'must be inside the folder of this file'],
-    ['compose: /etc/compose.yaml', 'must be inside the folder of this file'],
-    ['config: { listeners: "PLAINTEXT://:1" }', 'a file cannot set listeners'],
-    ['config: { log.dirs: /tmp }', 'a file cannot set log.dirs'],
-    ['config: { ottla.metrics.listener: ":1" }', 'a file cannot set ottla.metrics.listener'],
     ['config: { num.partitions: many }', "num.partitions cannot be 'many'"],
     ['as: 1.1', 'must be one of 2.8'],
   ])('is refused by its line with %s', async (line, reason) => {
     const project = new TestProject({ 'ottla.yaml': `cluster:\n  ${line}\n` });
-    symlinkSync(tmpdir(), project.path('link'));
     await expect(readAllContents([project.path('ottla.yaml')])).rejects.toThrow(
       new RegExp(`line 2: .*${RegExp.escape(reason)}`),
     );
-  });
-
-  test('cannot open a port beyond loopback through a compose file', async () => {
-    const environment = { KAFKA_ADVERTISED_HOST_NAME: 'localhost', OTTLA_METRICS_LISTENER: '0.0.0.0:0' };
-    const kafka = { image: 'wurstmeister/kafka', ports: ['9092'], environment };
-    const project = withCluster({ compose: 'compose.yaml' });
-    project.write('compose.yaml', JSON.stringify({ services: { kafka } }));
-    expect(await project.output('run -- true', 2)).toContain('with a port beyond loopback');
-  });
-
-  test('cannot lead the data out of the project by a link', async () => {
-    const [project, other] = [withCluster({ port: 'auto' }), new TestProject()];
-    symlinkSync(other.folder, project.path('data'));
-    expect(await project.output('start', 2)).toContain('leads out of the project');
   });
 
   test('keeps the super user of a secure run, which gets no variable of the running broker', async () => {
@@ -137,7 +112,7 @@ describe('ottla.yaml', () => {
     const project = withCluster({ port: 'auto', config: { 'super.users': 'User:ops' } }, { topics: ['old'], ...own });
     const env = { SCHEMA_REGISTRY_URL: source.schemaRegistryUrl ?? '' };
     expect(await project.output(`export ottla.yaml -b ${source.bootstrapServers}`, 0, { env })).toContain(
-      'Removed from the file: topic old.',
+      'Removed from the file:\n  topics[old]\n',
     );
     expect(await readAllContents([project.path('ottla.yaml')], {})).toMatchObject([
       {

@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from '@jest/globals';
+import { SharedFolder } from '../../src/base/index.ts';
 import { TestProject } from '../support/project.ts';
 
 const KAFKAJS = JSON.stringify(fileURLToPath(new URL('../../node_modules/kafkajs', import.meta.url)));
@@ -48,15 +49,23 @@ test('a failed run leaves its log, requests, findings and groups, and no passwor
   const project = new TestProject({
     'suite.cjs': FAILING,
     'kafka.yaml': '{ topics: [orders], users: { ada: a-secret }, groups: { kitchen: { orders: 0 } } }',
-    'evidence/cluster2-groups.json': 'of an earlier run',
     'evidence/mine.txt': '',
   });
+  new SharedFolder(project.path('evidence')).write({ 'cluster2-groups.json': 'of an earlier run' });
   const flags = 'run --secure --contents kafka.yaml --evidence evidence --'.split(' ');
   const output = await project.output([...flags, process.execPath, 'suite.cjs'], 5);
   expect(output).not.toContain('audit');
   const read = (name: string): string => readFileSync(project.path(`evidence/${name}`), 'utf8');
   const names = readdirSync(project.path('evidence'));
-  expect(names).toEqual(['broker.log', 'findings.txt', 'groups.json', 'mine.txt', 'requests.jsonl', 'requests.txt']);
+  expect(names).toEqual([
+    '.ottla-files',
+    'broker.log',
+    'findings.txt',
+    'groups.json',
+    'mine.txt',
+    'requests.jsonl',
+    'requests.txt',
+  ]);
   expect(read('broker.log')).toMatch(/audit action=SignIn .*AUTHENTICATION_FAILED/);
   expect(read('findings.txt')).toContain('warning unsafe-acks');
   expect(read('requests.txt')).toMatch(/→ Produce[^]*→ AlterConfigs/);

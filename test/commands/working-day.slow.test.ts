@@ -116,9 +116,9 @@ describe('start --detach', () => {
     });
     expect(output.split('\n').slice(1, -2).sort()).toEqual([
       'ottla:   --config ssl.key.password has changed',
-      `ottla:   ${project.path('orders.txt')} has changed`,
       'ottla:   it runs with --as 3.9, not 3.8',
       'ottla:   it runs without the variable KAFKA_NUM_PARTITIONS',
+      'ottla:   orders.txt has changed',
     ]);
     expect(output).toContain('For other flags, run `ottla stop`');
     const { state } = stateOf(project);

@@ -9,6 +9,8 @@ const PACKAGE = 'org.apache.kafka.common.config.provider.';
 /** `${provider:path:key}` or `${provider:key}` (Kafka's ConfigTransformer). */
 const VARIABLE = /\$\{([^}:]*):(?:([^}:]*):)?([^}]*)\}/g;
 
+export const hasProviderVariable = (text: string): boolean => text.search(VARIABLE) >= 0;
+
 export interface VariableSources {
   readonly fs: Pick<FileSystem, 'info' | 'readFile'>;
   readonly environment: Readonly<Record<string, string | undefined>>;

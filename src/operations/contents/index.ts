@@ -1,6 +1,6 @@
 /** Reads contents files, compares them with a cluster, and applies them. */
 export { loadContents, readContents, warnOfDifferences } from './on-demand.ts';
-export { ContentsError, documentsOf, readAllContents } from './files/contents-input.ts';
+export { ContentsError, readAllContents } from './files/contents-input.ts';
 export { contentsProperties } from './files/contents-schema.ts';
 export { differencesOf, lineOf } from './apply/apply-files.ts';
 export { driftOf } from './apply/cluster-drift.ts';

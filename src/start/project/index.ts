@@ -1,8 +1,8 @@
 /** A project is the folder of an `ottla.yaml`, or else that in which `ottla start` was called. This module finds its broker, and tells it from other clusters. */
 export { allProjects, nearestProject, PROJECT_FILE, projectAt, projectFileOf, runningProjects } from './finding.ts';
-export { healthOf, problemsIn, servicesOf, settled } from './health.ts';
+export { healthOf, problemsIn, settled } from './health.ts';
 export { DETACHED_VARIABLE, Project, WATCH_MS } from './project.ts';
-export type { DiagnosisEndpoint, KeptPorts, ProjectRecord, ProjectService, StartCall } from './record.ts';
+export type { DiagnosisEndpoint, KeptPorts, ProjectRecord, ProjectService } from './record.ts';
 export {
   checkDefaultCluster,
   DEFAULT_BROKER,
@@ -12,8 +12,7 @@ export {
   projectOfVariables,
   projectVariable,
 } from './unnamed-cluster.ts';
-export { differences, DIGEST, type Inputs } from './differences.ts';
-export { type Registration } from './registration.ts';
+export { differences, type Inputs } from './differences.ts';
 export { untilStopped } from './stopping.ts';
 export { wipeData } from './wipe.ts';
 export { isOfProject, joinProject, registerDetached, registerForeground, releaseCaller } from './starting.ts';

@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { diskFileSystem, isLoopback, linkIn, realPath, Repository } from '../../base/index.ts';
 import { storedBrokerConfigs, UnusableConfigError, type NodeSettings } from '../../broker/index.ts';
-import { effectOf, type Properties } from '../../config/index.ts';
+import { effectOf, hasProviderVariable, type Properties } from '../../config/index.ts';
 import { DEFAULT_DATA_DIR, DEFAULT_SECURE_FOLDER, namesData, type Origin, type StartOptions } from './start-options.ts';
 import { isAccessible } from './folders.ts';
 import { longFlag } from './cluster-flags.ts';
@@ -32,6 +32,8 @@ export const configSettings = (configs: Properties, origin: Origin, flag: string
 function problemOf({ origin: { repository }, kind, name, value }: RepositorySetting): string | undefined {
   const effect = kind === 'config' ? effectOf(name) : 'file';
   if (effect === 'machine') return `a file of a repository cannot set ${name}`;
+  if (kind === 'config' && hasProviderVariable(value))
+    return `a file of a repository cannot use a config provider in ${name}`;
   if (effect !== 'file' || (kind === 'config' && /^\s*((https?|data):|$)/i.test(value))) return undefined;
   const isUrl = kind === 'config' && URL.parse(value)?.protocol === 'file:';
   const path = isUrl ? (URL.parse(value)?.host === '' ? fileURLToPath(value) : '/') : value.trim();

@@ -46,9 +46,12 @@ export function successorOf(item: unknown, list: readonly unknown[]): number {
   return list.findIndex((each) => identityOf(each) === identity);
 }
 
+const isScalar = (value: unknown): value is string | number | boolean | bigint =>
+  typeof value !== 'object' && value !== undefined;
+
 /** The new value in the earlier spelling, such as `1000` for `"1000"`, and with the properties that begin with `x-`. */
 function inEarlierSpelling(before: unknown, after: unknown): unknown {
-  if (typeof before !== 'object' && typeof after !== 'object') return String(before) === String(after) ? before : after;
+  if (isScalar(before) && isScalar(after)) return String(before) === String(after) ? before : after;
   if (!isPlainObject(before) || !isPlainObject(after)) return after;
   const entries = Object.entries(after).map(([name, value]) => [name, inEarlierSpelling(before[name], value)]);
   return { ...only(before, (name) => name.startsWith('x-')), ...Object.fromEntries(entries) };
@@ -67,7 +70,7 @@ function distributed(before: readonly unknown[], after: unknown, name: string): 
       const kept = itemsOf(own).flatMap((item) =>
         byIdentity.has(identityOf(item)) ? [inEarlierSpelling(item, byIdentity.get(identityOf(item)))] : [],
       );
-      const items = at === home ? [...kept, ...after.filter((item) => !known.has(identityOf(item)))] : kept;
+      const items = at === home ? [...kept, ...itemsOf(after).filter((item) => !known.has(identityOf(item)))] : kept;
       // An empty list of ACLs would turn on the authorizer.
       return items.length > 0 ? items : name === 'topics' && at === home ? (own === null ? null : []) : undefined;
     });

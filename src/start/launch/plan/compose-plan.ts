@@ -1,5 +1,5 @@
 /** Translates a compose file into the options of one start for each of its clusters. */
-import { dirname, resolve } from 'node:path';
+import { dirname, relative, resolve } from 'node:path';
 import { diskFileSystem, Repository, type Logger } from '../../../base/index.ts';
 import { formatAddress } from '../../../adapters/http/index.ts';
 import { listenerForHttp, UnusableConfigError } from '../../../broker/index.ts';
@@ -181,7 +181,14 @@ function* composeSettingsOf(
   );
   for (const { service, configs } of brokers) {
     const written = [...configs].filter(([name, value]) => !PLANNED_CONFIG.test(name) && given.get(name) !== value);
-    yield* configSettings(new Map(written), { ...origin, place: () => `the service ${service}` }, 'the flag --compose');
+    yield* configSettings(
+      new Map(written),
+      {
+        ...origin,
+        place: () => `${options.compose.map((each) => relative('.', each)).join(', ')}, service ${service}`,
+      },
+      'the flag --compose',
+    );
   }
 }
 
