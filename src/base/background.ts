@@ -14,6 +14,8 @@ export const DETAIL_MARK = '\x1e';
 /** What the new process sends when it needs its parent no more. */
 export interface ReadySignal {
   readonly text: string;
+  /** For the parent; by default 0. */
+  readonly exitCode?: number;
 }
 
 /**

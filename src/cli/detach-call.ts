@@ -22,8 +22,8 @@ export async function detach(): Promise<void> {
     const env = { ...process.env, npm_lifecycle_script: undefined, [DETACHED_VARIABLE]: logPath };
     const result = await startInBackground(process.argv.slice(1), env, logPath);
     if (typeof result === 'string') throw new Error(`the start was ended by ${result}`);
-    if (typeof result === 'number') process.exitCode = result;
-    else process.stdout.write(result.text);
+    process.exitCode = typeof result === 'number' ? result : result.exitCode;
+    if (typeof result === 'object') process.stdout.write(result.text);
   } catch (error) {
     process.stderr.write(`ottla: ${messageOf(error)}\n`);
     process.exitCode = 1;

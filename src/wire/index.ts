@@ -40,3 +40,4 @@ export { DescribeCandidate } from './describe-candidate.ts';
 export { DescribeVoter } from './describe-voter.ts';
 export { ManageEtcd, TunnelEtcd } from './managed-etcd.ts';
 export { ELECTABLE_PATH } from './electable-path.ts';
+export { RecordBatch } from './records/batch.ts';

@@ -78,7 +78,7 @@ test('apply shows a drift, also from a default, and changes no broker config', a
     expect.arrayContaining([
       '~ cluster: the release is 4.2, and 4.3 by the file',
       '~ cluster: the number of brokers is 1, and 3 by the file',
-      '~ cluster: secure is false, and true by the file',
+      '~ cluster: the sign-in is none, and a password by the file',
       '~ cluster: message.max.bytes is 5000, and 6000 by the file',
       '~ cluster: num.partitions is 2, and 1 by the file',
     ]),

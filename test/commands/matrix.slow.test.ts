@@ -116,9 +116,9 @@ test('the rules of a coverage provoke the errors that it misses', async () => {
   writeFileSync(join(folder, 'faults.json'), JSON.stringify(open.map(({ rule }) => rule)));
   const { code } = await run('--topics orders --faults faults.json --matrix as=2.8,4.4 --coverage next.json', suite);
   const next = JSON.parse(read('next.json')) as Coverage;
-  expect([code, open.length, next.neverMet.filter(({ api }) => api === 'Produce')]).toEqual([0, 6, []]);
+  expect([code, open.length, next.neverMet.filter(({ api }) => api === 'Produce')]).toEqual([0, 7, []]);
   expect(next.clients[0]?.apis).toMatchObject({
-    Produce: { versions: { 7: 14 }, errors: Object.fromEntries(open.map(({ error }) => [error, 2])) },
+    Produce: { versions: { 7: 16 }, errors: Object.fromEntries(open.map(({ error }) => [error, 2])) },
   });
 }, 120_000);
 
@@ -128,10 +128,18 @@ test('a flag leaves one cell of the file for a report, whose values precede thos
   writeFileSync(join(folder, 'ottla.yaml'), file);
   const { code, output } = await run(
     '--as 3.9 --junit matrix.xml',
-    'console.log("strict:", JSON.parse(env.RUN_BY_OTTLA).strict)',
+    'console.log("strict:", JSON.parse(env.RUN_BY_OTTLA).strict); await size(client());',
   );
   expect([code, output]).toEqual([0, expect.stringContaining('strict: undefined')]);
   expect(read('matrix.xml')).toContain('as=3.9 ottla.strict=false log.retention.ms=9223372036854775807');
+});
+
+test('a cell fails if no client has connected, and Go gets no cache of test results', async () => {
+  const { code, output } = await run('--matrix as=3.9', 'console.log(env.GOFLAGS)');
+  expect([code, output]).toEqual([
+    1,
+    expect.stringMatching(/-count=1[^]*0 of 1 cells passed[^]*no Kafka client has connected/),
+  ]);
 });
 
 test('a cell that a signal ends is no failure', async () => {

@@ -41,7 +41,7 @@ async function restart(
   const start = (...more: string[]): number =>
     spawnSync(
       process.execPath,
-      [...process.execArgv, ...process.argv.slice(1, 2), 'start', '-d', ...words, ...once, ...more],
+      [...process.execArgv, ...process.argv.slice(1, 2), 'start', '-d', '--restarted', ...words, ...once, ...more],
       {
         cwd: resolve(record.folder, folder),
         stdio: 'inherit',
@@ -58,7 +58,7 @@ async function restart(
   }
   await untilStopped(project, running);
   const result = start();
-  if (result !== 0)
+  if (result !== 0 && (await project.running()) === undefined)
     process.stderr.write(
       'ottla: the broker is stopped, and its data is kept. Correct the cause, and run `ottla restart`\n',
     );

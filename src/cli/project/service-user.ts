@@ -1,19 +1,26 @@
 /** `ottla status --env --user` */
-import { PROJECT_FILE, projectClients, type ProjectService } from '../../start/project/index.ts';
-import { hasPassword, javaProperties, readStoredClients, writeUserFiles } from '../../start/clients/index.ts';
+import { PROJECT_FILE, type ProjectService } from '../../start/project/index.ts';
+import {
+  hasPassword,
+  issueSignIn,
+  javaProperties,
+  readStoredClients,
+  writeUserFiles,
+  type ClientSignIn,
+} from '../../start/clients/index.ts';
 import { diskFileSystem, shellWord, systemClock, systemRandom } from '../../base/index.ts';
 import { createClient, isKafkaError } from '../../client/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 
 /** Writes the files that the user's variables name. Rejects unless the broker takes the credentials. */
-export async function prepareUser(service: ProjectService, user: string): Promise<void> {
+export async function prepareUser(service: ProjectService, user: string): Promise<ClientSignIn> {
   const { secureFolder, bootstrapServers } = service;
   if (!/^\P{C}{1,80}$/u.test(user) || user !== user.trim())
     throw new Error('--user needs a name of at most 80 characters, without control characters');
-  const { signIn } = projectClients(service, user);
   const stored = secureFolder === undefined ? undefined : readStoredClients(secureFolder);
-  if (typeof signIn !== 'object' || secureFolder === undefined || stored === undefined)
-    throw new Error('--user needs a broker with a sign-in: set `secure: true` under `cluster`, or start with --secure');
+  if (secureFolder === undefined || stored === undefined || stored.way === 'tls')
+    throw new Error('--user needs a broker with users: set `secure: true` under `cluster`, or start with --secure');
+  const signIn = await issueSignIn(secureFolder, stored, user);
   if (hasPassword(signIn)) {
     const environment = { fs: diskFileSystem, clock: systemClock, random: systemRandom, environment: {} };
     const client = await createClient(javaProperties({ ...signIn, bootstrapServers }), environment, {
@@ -32,5 +39,6 @@ export async function prepareUser(service: ProjectService, user: string): Promis
       })
       .finally(() => client.close());
   }
-  writeUserFiles(secureFolder, stored, user);
+  writeUserFiles(secureFolder, stored, signIn);
+  return signIn;
 }

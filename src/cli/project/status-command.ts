@@ -46,8 +46,10 @@ async function status(project: Project | undefined, { json, env, all, user }: St
 }
 
 async function exportsOf(service: ProjectService, folder: string, user: string | undefined): Promise<string[]> {
-  if (user !== undefined) await (await import('./service-user.ts')).prepareUser(service, user);
-  return shellExports(projectClients(service, user), projectVariable({ folder, service }), process.env);
+  const settings = projectClients(service);
+  const signIn =
+    user === undefined ? settings.signIn : await (await import('./service-user.ts')).prepareUser(service, user);
+  return shellExports({ ...settings, signIn }, projectVariable({ folder, service }), process.env);
 }
 
 /** Has no secret. */

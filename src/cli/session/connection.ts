@@ -13,7 +13,13 @@ import type { Properties } from '../../config/index.ts';
 import { DEFAULT_BROKER, ownCluster, projectClients, projectOfVariables } from '../../start/project/index.ts';
 import { assignment, duration, repeated, type Assignment } from './arguments.ts';
 import { profileNamed, readProfiles } from './profile-file.ts';
-import { javaProperties, readStoredClients, signInOfUser, type StoredClients } from '../../start/clients/index.ts';
+import {
+  clientVariables,
+  javaProperties,
+  readStoredClients,
+  signInOfUser,
+  type StoredClients,
+} from '../../start/clients/index.ts';
 import { DEFAULT_SECURE_FOLDER } from '../../start/settings/index.ts';
 import { isLoopback } from '../../base/index.ts';
 
@@ -59,6 +65,8 @@ export interface Connection {
   readonly clusterId?: string | undefined;
   /** Whether neither the user nor a project has chosen the cluster. */
   readonly isDefault?: boolean;
+  /** Replace those of the terminal, because the access keys of IAM are no client properties. */
+  readonly variables?: NodeJS.ProcessEnv | undefined;
   /** Whether environment variables have chosen the cluster. */
   readonly isFromVariables?: boolean;
   /** Set if the folder of `--secure` was found instead of named. The broker may have been started without `--secure` since. */
@@ -117,7 +125,11 @@ export async function readConnection(
     const note = isAmong(DEFAULT_BROKER, bootstrapServers)
       ? undefined
       : `Using the broker of the project in ${project.folder}: ${bootstrapServers}.`;
-    return { properties: over(forRegistryOf(given, own)), note, clusterId };
+    const keys =
+      typeof signIn === 'object' && signIn.way === 'aws-msk-iam'
+        ? clientVariables(environment, { bootstrapServers, signIn })
+        : undefined;
+    return { properties: over(forRegistryOf(given, own)), note, clusterId, variables: keys };
   }
 
   const secureFolder = resolve(folder, DEFAULT_SECURE_FOLDER);

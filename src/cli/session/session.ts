@@ -41,7 +41,7 @@ export class Session {
   readonly terminal: Terminal;
   readonly output: Output;
   readonly progress: Progress;
-  readonly environment: ClientEnvironment;
+  environment: ClientEnvironment;
   readonly #options: SessionOptions;
   readonly #stopping = new AbortController();
   /** The error codes of the delays that have a note. */
@@ -122,6 +122,8 @@ export class Session {
   async #chooseProperties(): Promise<Properties> {
     const connection = await readConnection(this.#options, this.environment, this.terminal.cwd());
     this.#clusterId = connection.clusterId;
+    if (connection.variables !== undefined)
+      this.environment = { ...this.environment, environment: connection.variables };
     const properties = await this.#announce(connection);
     const { isDefault = false, isFromVariables = false } = connection;
     if (!isDefault && !isFromVariables) return properties;

@@ -18,7 +18,6 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
   '--console-port': 'port for the web console (default none)',
   '--secure':
     'require TLS and a password; write the keys and settings for clients to this folder (default a temporary one)',
-  '--sign-in': 'how clients sign in; their settings are in the variables (docs/testing/sign-in.md)',
   '--no-audit-log': 'do not log changes and failed sign-ins; by default, the levels info and debug log them',
   '--log-format': 'format of log messages',
   '--control': 'host:port for the control API (default a free port of this machine)',

@@ -102,11 +102,7 @@ export function startCommand(): Command {
     .addOption(proxyOrigin)
     .addOption(proxyUrl)
     .addOption(option('secure'))
-    .addOption(
-      new Option('--sign-in <way>', 'with --control: how clients sign in (docs/testing/sign-in.md)').choices(
-        SIGN_IN_WAYS,
-      ),
-    )
+    .addOption(option('signIn').choices(SIGN_IN_WAYS))
     .addOption(option('acls'))
     .addOption(option('user'))
     .addOption(option('config'))
@@ -124,6 +120,7 @@ export function startCommand(): Command {
         .hideHelp(),
     )
     .addOption(new Option('--config-once <name=value>', 'for ottla restart').argParser(parseConfigs).hideHelp())
+    .addOption(new Option('--restarted', 'for ottla restart').hideHelp())
     .addOption(new Option('--ready-event', 'end the ready message with a line of JSON').hideHelp())
     .addOption(new Option('--ids-from-zero', 'with --brokers and --memory: the first node id is 0').hideHelp())
     .addOption(new Option('--default-as <release>', 'like --as, unless anything else names a release').hideHelp())
@@ -206,7 +203,7 @@ function flagsOf(command: Command): StartFlags {
   const control = controlEndpoint(command);
   const given = command.options.filter(
     (option) =>
-      !/^--(detach|config-once)$/.test(option.long ?? '') &&
+      !/^--(detach|config-once|restarted)$/.test(option.long ?? '') &&
       /^(cli|env)$/.test(command.getOptionValueSource(option.attributeName()) ?? ''),
   );
   const givenFlags = new Map(

@@ -9,11 +9,12 @@ export async function withClusterOfFiles(options: HuntOptions, say: (text: strin
     brokers = 3,
     compose,
     secure,
+    signIn = 'none',
   } = clusterOf(await readAllContents(options.contents ?? [], process.env, options.projectPath));
   if (brokers !== 3) say('cluster.brokers has no effect, because a hunt has three brokers');
   if (compose !== undefined)
     say('cluster.compose has no effect, because a hunt has its own cluster: name the topics in the file');
-  if (secure !== true) return options;
+  if (secure !== true && signIn === 'none') return options;
   say('cluster.secure and the ACLs have no effect, because the clients of a hunt do not sign in');
   return { ...options, config: new Map([['super.users', 'User:ANONYMOUS'], ...(options.config ?? [])]) };
 }

@@ -18,13 +18,20 @@ interface ClientCoverage {
 interface Coverage {
   readonly requests: number;
   readonly clients: readonly ClientCoverage[];
-  readonly neverMet: readonly { readonly api: string; readonly error: string; readonly rule: object }[];
+  readonly neverMet: readonly {
+    readonly clientId: string;
+    readonly api: string;
+    readonly error: string;
+    readonly rule: object;
+  }[];
   readonly removedVersions: readonly {
     readonly api: string;
     readonly version: number;
     readonly removedIn: string;
     readonly clientIds: readonly string[];
   }[];
+  /** The names and versions of the libraries that cannot sign in to Kafka 4 with SCRAM. */
+  readonly failingScram: readonly string[];
 }
 
 const MAX_PRINTED_CLIENTS = 10;
@@ -57,7 +64,16 @@ export function coverageOf(events: Events): Coverage {
   return {
     requests: sum(requestsIn(events)),
     clients,
-    neverMet: byApi.flatMap(([api, ofApi]) => neverMet(api, ofApi)),
+    neverMet: groups(events, ({ clientId }) => clientId).flatMap(([clientId, own], _, all) =>
+      groups(own, ({ api }) => api)
+        .flatMap(([api, ofApi]) => neverMet(api, ofApi))
+        .map(({ rule, ...open }) => ({
+          clientId,
+          ...open,
+          rule: all.length > 1 && clientId !== '' ? { ...rule, clientId } : rule,
+        })),
+    ),
+    failingScram: [...new Set(clients.flatMap(({ software }) => software ?? []))].filter(isOldLibrdkafka),
     removedVersions: byApi.flatMap(([api, ofApi]) => {
       const [lowest = 0] = [...apis.values()].find(({ name }) => name === api)?.request.versions ?? [];
       const removed = requestsIn(ofApi).filter(({ version }) => version >= 0 && version < lowest);
@@ -72,7 +88,14 @@ export function coverageOf(events: Events): Coverage {
   };
 }
 
-function neverMet(api: string, events: Events): Coverage['neverMet'] {
+/** Before 2.6.1, it repeats its nonce, which Apache Kafka 4 refuses (CVE-2024-56128). Its bindings have `rdkafka-VERSION` in theirs. */
+function isOldLibrdkafka(software: string): boolean {
+  const [, version] = /rdkafka[ -]v?(\d+\.\d+\.\d+)(?!.*rdkafka)/.exec(software) ?? [];
+  return version !== undefined && version.localeCompare('2.6.1', 'en', { numeric: true }) < 0;
+}
+
+/** @param events those of one client */
+function neverMet(api: string, events: Events): Omit<Coverage['neverMet'][number], 'clientId'>[] {
   const [met, requests] = [errorsIn(events), requestsIn(events)];
   return (SURVIVABLE[api] ?? []).flatMap(({ error, since = 0, trait, handled }) => {
     const fitting = requests.filter(
@@ -89,7 +112,7 @@ function neverMet(api: string, events: Events): Coverage['neverMet'] {
 
 /** In short, with one line for all clients of one software. */
 export function describeCoverage(
-  { requests, clients, neverMet: open, removedVersions }: Coverage,
+  { requests, clients, neverMet: open, removedVersions, failingScram }: Coverage,
   file: string,
 ): string {
   if (requests === 0) return `${file} has no coverage, because no client has connected`;
@@ -109,21 +132,6 @@ export function describeCoverage(
   return [
     `the coverage of ${counted(requests, 'request')} is in ${file}`,
     ...section(
-      'APIs and versions:',
-      shortened(
-        [...bySoftware].map(([name, some]) => `${printable(name)}: ${named(some, 'versions').join(', ')}`),
-        MAX_PRINTED_CLIENTS,
-      ),
-    ),
-    ...section('Errors that the clients have met:', named(clients, 'errors')),
-    ...section(
-      'Errors that a client must survive and none has met, each API with the fault rule for its first:',
-      [...Map.groupBy(open, ({ api }) => api)].flatMap(([api, errors]) => [
-        `${api} ${errors.map(({ error }) => error).join(', ')}`,
-        `  ${JSON.stringify(errors[0]?.rule)}`,
-      ]),
-    ),
-    ...section(
       'Versions that a later release has removed:',
       removedVersions.map(
         ({ api, version, removedIn, clientIds }) =>
@@ -132,6 +140,34 @@ export function describeCoverage(
             MAX_PRINTED_CLIENTS,
           ).join(', ')}`,
       ),
+    ),
+    ...section(
+      'Libraries whose SCRAM fails on Kafka 4, because it needs librdkafka 2.6.1:',
+      failingScram.map(printable),
+    ),
+    ...section(
+      'APIs and versions:',
+      shortened(
+        [...bySoftware].map(([name, some]) => `${printable(name)}: ${named(some, 'versions').join(', ')}`),
+        MAX_PRINTED_CLIENTS,
+      ),
+    ),
+    ...section('Errors that the clients have met:', named(clients, 'errors')),
+    ...shortened([...Map.groupBy(open, ({ clientId }) => clientId).keys()], MAX_PRINTED_CLIENTS).flatMap((id, at) =>
+      at >= MAX_PRINTED_CLIENTS
+        ? id
+        : section(
+            `Errors that client ${JSON.stringify(id)} must survive and has not met, each API with the fault rule for its first:`,
+            [
+              ...Map.groupBy(
+                open.filter(({ clientId }) => clientId === id),
+                ({ api }) => api,
+              ),
+            ].flatMap(([api, errors]) => [
+              `${api} ${errors.map(({ error }) => error).join(', ')}`,
+              `  ${JSON.stringify(errors[0]?.rule)}`,
+            ]),
+          ),
     ),
   ].join('\n');
 }

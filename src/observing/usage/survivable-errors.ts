@@ -2,7 +2,9 @@
  * The errors after which Apache Kafka's Java client goes on by itself: it retries, looks for another broker, or joins again. A comment
  * names the classes that do so. Where a class retries each RetriableException, the list has those that a broker sends for that API.
  */
-import type { ErrorCode } from '../../wire/index.ts';
+import type { ProduceRequest } from '../../wire/messages/index.ts';
+import { RecordBatch, type ErrorCode } from '../../wire/index.ts';
+import { firstBatchIn } from '../traffic/produced.ts';
 
 type ErrorName = keyof typeof ErrorCode;
 
@@ -10,11 +12,22 @@ type ErrorName = keyof typeof ErrorCode;
 interface Request {
   readonly sessionEpoch?: number;
   readonly requireStable?: boolean;
+  readonly acks?: number;
+
   readonly transactionalId?: string | null;
   readonly topics?: readonly { readonly partitions?: readonly { readonly currentLeaderEpoch?: number }[] }[] | null;
 }
 
+const firstBatch = (request: Request): RecordBatch | undefined =>
+  'topicData' in request ? firstBatchIn(request as ProduceRequest) : undefined;
+
 export const TRAITS = {
+  response: ({ acks }: Request) => acks !== 0,
+  allReplicas: ({ acks }: Request) => acks === -1,
+  // A transactional producer must abort after these errors.
+  idempotent: (request: Request) =>
+    (firstBatch(request)?.producerId ?? -1) >= 0 && typeof request.transactionalId !== 'string',
+  severalRecords: (request: Request) => request.acks !== 0 && (firstBatch(request)?.recordCount ?? 0) > 1,
   session: ({ sessionEpoch = -1 }: Request) => sessionEpoch > 0,
   epoch: ({ topics }: Request) => (topics?.[0]?.partitions?.[0]?.currentLeaderEpoch ?? -1) >= 0,
   stable: ({ requireStable }: Request) => requireStable === true,
@@ -52,22 +65,27 @@ const each = (apis: readonly string[], errors: readonly Survivable[]): Record<st
   Object.fromEntries(apis.map((api) => [api, errors]));
 
 export const SURVIVABLE: Readonly<Record<string, readonly Survivable[]>> = {
-  // Sender
+  // Sender, TransactionManager.canRetry
   Produce: [
-    ...all([...OF_LEADER, 'NOT_ENOUGH_REPLICAS']),
-    ...all(['NOT_ENOUGH_REPLICAS_AFTER_APPEND', 'REQUEST_TIMED_OUT'], { handled: true }),
-    { error: 'KAFKA_STORAGE_ERROR', since: 4 },
-    { error: 'UNKNOWN_TOPIC_ID', since: 13 },
+    ...all([...OF_LEADER, 'CORRUPT_MESSAGE'], { trait: 'response' }),
+    { error: 'NOT_ENOUGH_REPLICAS', trait: 'allReplicas' },
+    ...all(['NOT_ENOUGH_REPLICAS_AFTER_APPEND', 'REQUEST_TIMED_OUT'], { trait: 'allReplicas', handled: true }),
+    ...all(['OUT_OF_ORDER_SEQUENCE_NUMBER', 'UNKNOWN_PRODUCER_ID'], { trait: 'idempotent' }),
+    // The producer splits the batch.
+    { error: 'MESSAGE_TOO_LARGE', trait: 'severalRecords' },
+    { error: 'KAFKA_STORAGE_ERROR', since: 4, trait: 'response' },
+    { error: 'UNKNOWN_TOPIC_ID', since: 13, trait: 'response' },
     { error: 'CONCURRENT_TRANSACTIONS', since: 12, trait: 'transaction' },
   ],
   // FetchCollector, FetchSessionHandler
   Fetch: [
-    ...all([...OF_LEADER, 'REPLICA_NOT_AVAILABLE', 'UNKNOWN_SERVER_ERROR']),
+    ...all([...OF_LEADER, 'OFFSET_OUT_OF_RANGE', 'REPLICA_NOT_AVAILABLE', 'UNKNOWN_SERVER_ERROR']),
     { error: 'KAFKA_STORAGE_ERROR', since: 6 },
     { error: 'OFFSET_NOT_AVAILABLE', since: 11 },
     ...all(OF_EPOCH, { trait: 'epoch' }),
     ...all(['FETCH_SESSION_ID_NOT_FOUND', 'INVALID_FETCH_SESSION_EPOCH'], { trait: 'session' }),
     ...all(['UNKNOWN_TOPIC_ID', 'INCONSISTENT_TOPIC_ID'], { since: 13 }),
+    { error: 'FETCH_SESSION_TOPIC_ID_ERROR', since: 13, trait: 'session' },
   ],
   // OffsetFetcherUtils, OffsetsForLeaderEpochUtils
   ListOffsets: [...OF_OFFSETS, { error: 'LEADER_NOT_AVAILABLE' }, { error: 'OFFSET_NOT_AVAILABLE', since: 5 }],
@@ -86,7 +104,7 @@ export const SURVIVABLE: Readonly<Record<string, readonly Survivable[]>> = {
   OffsetFetch: [...all(OF_COORDINATOR), { error: 'UNSTABLE_OFFSET_COMMIT', trait: 'stable' }],
   // AbstractHeartbeatRequestManager
   ...each(
-    ['ConsumerGroupHeartbeat', 'ShareGroupHeartbeat'],
+    ['ConsumerGroupHeartbeat', 'ShareGroupHeartbeat', 'StreamsGroupHeartbeat'],
     all([...OF_COORDINATOR, 'FENCED_MEMBER_EPOCH', 'UNKNOWN_MEMBER_ID']),
   ),
   // ShareFetchCollector, ShareSessionHandler

@@ -26,3 +26,4 @@ export { decodedProperties, recordBytes, recordProperties, recordSchema } from '
 export type { Contents } from './api/contents.ts';
 export type { SchemaToRegister } from './api/contents.ts';
 export type { AclToCreate } from './api/contents.ts';
+export type { RecordToProduce } from './api/records.ts';

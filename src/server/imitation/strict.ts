@@ -164,11 +164,20 @@ function findCoordinator({ keyType }: FindCoordinatorRequest, image: MetadataIma
     port: -1,
   };
   return (reply) => {
-    const { coordinators } = reply as Partial<Infer<typeof FindCoordinator.response>>;
-    if (coordinators === undefined) return unavailable;
-    return { coordinators: coordinators.map(({ key }) => ({ key, ...unavailable })) };
+    const response = reply as Partial<Infer<typeof FindCoordinator.response>>;
+    // Apache Kafka checks the rights before it looks for the topic (KafkaApis.getCoordinator).
+    const delayed = <T extends { readonly errorCode?: number }>(found: T): T =>
+      DENIED.has(found.errorCode) ? found : { ...found, ...unavailable };
+    return response.coordinators === undefined
+      ? delayed(response)
+      : { coordinators: response.coordinators.map(delayed) };
   };
 }
+
+const DENIED: ReadonlySet<number | undefined> = new Set([
+  ErrorCode.GROUP_AUTHORIZATION_FAILED,
+  ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+]);
 
 /** Orders aborted transactions by the offset of their markers. */
 const fetch: ChangeReply = (reply) => {

@@ -82,10 +82,6 @@ export function signInOfUser(folder: string, stored: StoredClients, username = s
       wrong: wrong && signInWith(`${folder}/${WRONG_FOLDER}`, stored, wrong),
     };
   const known = [superUser, ...others].find((each) => each.username === username);
-  if (known === undefined && !hasPassword(stored) && stored.way !== 'aws-msk-iam')
-    throw new Error(
-      `the sign-in ${stored.way} has credentials only for ${user.username}: start the broker with --user`,
-    );
   const credentials = known ?? { username, password: new Secret(generatedPassword(passwordKey.reveal(), username)) };
   const signIn = signInWith(folder, stored, credentials);
   const way = hasPassword(stored) ? (signIn.mechanism.toLowerCase() as Lowercase<PasswordMechanism>) : stored.way;
@@ -96,9 +92,22 @@ export function signInOfUser(folder: string, stored: StoredClients, username = s
 const folderNameOf = (username: string): string =>
   username.replace(/[^a-z\d_-]/gu, (letter) => Buffer.from(letter).toString('hex').replace(/../g, '%$&'));
 
-/** Prints the files of a user other than that of the start. Throws as SharedFolder does. */
-export function writeUserFiles(folder: string, stored: StoredClients, username: string): void {
+/** Like `signInOfUser`, with a new certificate or token if the way needs one. */
+export async function issueSignIn(folder: string, stored: StoredClients, username: string): Promise<ClientSignIn> {
   const signIn = signInOfUser(folder, stored, username);
+  if ((signIn.key ?? signIn.token) !== undefined || (stored.way !== 'mtls' && stored.way !== 'oauthbearer'))
+    return signIn;
+  const { clientAuthority, clientCertificate, TokenIssuer } =
+    await import('../../security/authentication/certificates/index.ts');
+  const key = stored.passwordKey.reveal();
+  if (stored.way === 'oauthbearer')
+    return { ...signIn, token: new Secret(await new TokenIssuer(key).token(username, false)) };
+  const { keyPem, certificatePem } = clientCertificate(username, clientAuthority(key));
+  return { ...signIn, key: new Secret(keyPem), cert: certificatePem };
+}
+
+/** Prints the files of a user other than that of the start. Throws as SharedFolder does. */
+export function writeUserFiles(folder: string, stored: StoredClients, signIn: ClientSignIn): void {
   if (signIn.folder === folder) return;
   const { bootstrapServers, registryUrl } = stored;
   privateFiles(folder)
@@ -125,5 +134,5 @@ export function writeClients(folder: string, stored: StoredClients): void {
     own.folder(WRONG_FOLDER).write({ ...clientFiles({ ...signIn.wrong, ...addresses }), 'ca.pem': ca });
   }
   for (const { path } of hasPassword(stored) ? privateFiles(join(folder, USERS_FOLDER)).ownFolders() : [])
-    writeUserFiles(folder, stored, unescape(basename(path)));
+    writeUserFiles(folder, stored, signInOfUser(folder, stored, unescape(basename(path))));
 }

@@ -82,13 +82,20 @@ const quoted = (value: string): string =>
  * @param inherited those of the shell, which may still have the variables of another project
  */
 export function shellExports(settings: ClientSettings, project: string, inherited: NodeJS.ProcessEnv): string[] {
-  const all: NodeJS.ProcessEnv = { ...clientVariables({}, settings), [PROJECT_VARIABLE]: project };
-  const outdated =
-    PROJECT_VARIABLE in inherited
-      ? [...printedNames()].filter((name) => name in inherited && all[name] === undefined)
-      : [];
+  const { JAVA_TOOL_OPTIONS, AWS_REGION } = inherited;
+  const all: NodeJS.ProcessEnv = {
+    ...clientVariables({ JAVA_TOOL_OPTIONS, AWS_REGION }, settings),
+    [PROJECT_VARIABLE]: project,
+  };
+  const replaced = [
+    ...(PROJECT_VARIABLE in inherited ? printedNames() : []),
+    ...Object.keys(all).filter((name) => name.startsWith('AWS_')),
+  ];
+  const outdated = replaced.filter((name) => inherited[name] !== undefined && all[name] === undefined);
   const exported = Object.entries(all).flatMap(([name, value]) =>
-    value === undefined ? [] : `export ${name}=${quoted(value)}`,
+    value === undefined || (/^(JAVA_TOOL_OPTIONS|AWS_REGION)$/.test(name) && value === inherited[name])
+      ? []
+      : `export ${name}=${quoted(value)}`,
   );
   return outdated.length === 0 ? exported : [`unset ${outdated.join(' ')}`, ...exported];
 }
@@ -162,7 +169,9 @@ function signInVariables(
   return {
     ...right,
     ...Object.fromEntries(wrong.map(([name, value]) => [`WRONG_${name}`, value])),
-    ...(way === 'oauthbearer' && { JAVA_TOOL_OPTIONS: `${inherited['JAVA_TOOL_OPTIONS'] ?? ''} ${allowed}`.trim() }),
+    ...(way === 'oauthbearer' && {
+      JAVA_TOOL_OPTIONS: `${inherited['JAVA_TOOL_OPTIONS']?.replace(allowed, '').trim() ?? ''} ${allowed}`.trim(),
+    }),
     ...(way === 'aws-msk-iam' && {
       AWS_REGION: inherited['AWS_REGION'] ?? 'us-east-1',
       AWS_SESSION_TOKEN: undefined,

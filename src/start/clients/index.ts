@@ -11,6 +11,7 @@ export type { Listeners } from './client-variables.ts';
 export {
   CLIENT_FILES,
   CLIENT_FOLDERS,
+  issueSignIn,
   privateFiles,
   readStoredClients,
   signInOfUser,

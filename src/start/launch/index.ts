@@ -8,7 +8,6 @@ export { launch } from './launch.ts';
 export { serveRequests } from './on-request/serve-requests.ts';
 export { printOverrideFile, readContainerPlan } from './plan/compose-plan.ts';
 export { foldersOnDisk, withPorts, withPortsOf, type Plan } from './plan/plan.ts';
-export { signInBy } from './plan/sign-in-ways.ts';
 export { signInOf, type Proof, type SignIn, type SignInWishes } from './plan/sign-in.ts';
 export { completeOptions, prepareStart, readStartPlan, type StartPlan } from './plan/start-plan.ts';
 export { surroundingRun, withCellOfRun, type SurroundingRun, type TestBrokerReport } from './plan/test-brokers.ts';

@@ -16,7 +16,7 @@ import type { ReadyEvent } from './ending/ready-event.ts';
 import { readyMessage, readyOutput } from './ending/ready-message.ts';
 import type { Start } from './plan/read-start.ts';
 import { prepareStart, readStartPlan, type StartPlan } from './plan/start-plan.ts';
-import { exitWith, isUserError, openLog, Stopping } from '../process/index.ts';
+import { exitWith, isUserError, openLog, printError, Stopping } from '../process/index.ts';
 import { runComposed } from './runners/composed.ts';
 import { runControlled } from './runners/controlled.ts';
 import { runInChildren } from './runners/in-children.ts';
@@ -28,6 +28,7 @@ import { refuseShorterRetention, storeRetention } from './plan/retention.ts';
 import { withKeptPorts } from './plan/kept-ports.ts';
 import { dataFoldersOf, projectServiceOf } from './ending/project-service.ts';
 import { serveDiagnosis } from './runners/serve-diagnosis.ts';
+import { checkRestart } from './plan/restart-check.ts';
 
 /**
  * Runs a broker, a controller or a local cluster until the process is stopped.
@@ -69,7 +70,7 @@ export async function launch(
       ? readComposePlan(options, input)
       : readStartPlan(options, input));
     if (supervisor === undefined) await refuseShorterRetention(planned);
-    if (options.check === true) return;
+    if (options.check === true) return options.restarted === true ? await checkRestart(planned) : undefined;
     const plan = await withKeptPorts(planned, logger);
     registration?.planned(dataFoldersOf(plan));
     prepareStart(plan, logger);
@@ -104,16 +105,26 @@ export async function launch(
     if ('brokers' in running) registration ??= await registerForeground(options, stopping);
     const diagnosis = 'brokers' in running && running.diagnosis ? await serveDiagnosis(running.diagnosis) : undefined;
     registration?.ready(projectServiceOf(options, { plan, running, ready, diagnosis, files }), dataFoldersOf(plan));
-    if (options.detach === true) releaseCaller(readyMessage(ready));
+    if (options.detach !== true) return;
+    const { contentsProblem } = ready;
+    if (contentsProblem !== undefined)
+      printError(
+        new Error(
+          `${contentsProblem}\nThe broker runs with its data, but without these changes of the contents. Correct the cause, and run \`ottla restart\``,
+        ),
+      );
+    releaseCaller(readyMessage(ready), contentsProblem === undefined ? 0 : 1);
   } catch (error) {
     if (!isUserError(error)) throw error;
     exitWith(await withOccupant(error, options));
   }
 }
 
-function run(plan: StartPlan, host: Host): Promise<Running> {
+async function run(plan: StartPlan, host: Host): Promise<Running> {
   if (plan.compose !== undefined) return runComposed(plan, plan.compose, host);
   if (plan.options.mode === 'test') return runControlled(plan, host);
   useLightHttpClasses();
+  // It serves as long as the process runs.
+  await plan.secure?.signIn?.tokens?.open(plan);
   return plan.cluster === undefined ? runInProcess(plan, host) : runInChildren(plan, plan.cluster, host);
 }

@@ -15,6 +15,7 @@ import { endFaults, needsFreePorts, runningCompose } from './running-compose.ts'
 import { projectClients } from '../project/index.ts';
 import { clientSettingsOf, listenersOf } from './ending/client-settings.ts';
 import { clientVariables, withOwnVariables, type ClientSettings } from '../clients/index.ts';
+import { withoutGoTestCache } from './go-test-cache.ts';
 
 /** Variables of the command, which the broker would read as its own configs. */
 const OF_APPLICATION = /^(KAFKA_|SCHEMA_REGISTRY_|CLUSTER_ID$)/;
@@ -41,7 +42,7 @@ async function run(start: Start, words: readonly string[], testKit: TestKit): Pr
   const isOfFile = given.fromFile?.includes('compose') === true;
   const service = isOfFile || given.port === 0 || given.cell !== undefined ? undefined : await runningCompose(start);
   const surrounding = surroundingOf(given);
-  const outer = { ...inherited, [RUN_VARIABLE]: JSON.stringify(surrounding) };
+  const outer = { ...withoutGoTestCache(inherited), [RUN_VARIABLE]: JSON.stringify(surrounding) };
   const containers = given.containers && (await startContainersServer(given, outer));
   const env = { ...outer, ...containers?.variables };
   if (service !== undefined)

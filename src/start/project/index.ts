@@ -17,5 +17,5 @@ export { untilStopped } from './stopping.ts';
 export { wipeData } from './wipe.ts';
 export { isOfProject, joinProject, registerDetached, registerForeground, releaseCaller } from './starting.ts';
 export { filesOfContents, flagInputs } from './inputs.ts';
-export { withOccupant } from './occupant.ts';
+export { portsOfService, withOccupant } from './occupant.ts';
 export { inputsOf } from './inputs.ts';

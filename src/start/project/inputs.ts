@@ -61,7 +61,7 @@ export function flagInputs({ givenFlags = new Map() }: StartOptions, folder = re
 const CALLED_IN = realPath('.');
 
 export function callOf(options: StartOptions): StartCall {
-  const words = process.argv.slice(3).filter((word) => !/^(-d$|--config-once=)/.test(word));
+  const words = process.argv.slice(3).filter((word) => !/^(-d$|--restarted$|--config-once=)/.test(word));
   return {
     words: withHiddenSecrets(words).every((word, at) => word === words[at]) ? words : undefined,
     variables: variablesOf(options).map(([name]) => name),

@@ -6,7 +6,7 @@ import { LogDirectoryError } from '../../storage/index.ts';
 import { isFileError, isInside, realPath, shellWord } from '../../base/index.ts';
 import { PROJECT_FILE, runningProjects } from './finding.ts';
 
-const portsOf = (service: ProjectService): number[] => [
+export const portsOfService = (service: ProjectService): number[] => [
   ...[...service.listeners, ...service.registries].map(({ port }) => port),
   ...servicesOf(service).map((url) => Number(URL.parse(url)?.port)),
 ];
@@ -21,7 +21,7 @@ export async function withOccupant(error: Error, { mode, image, port: asked }: S
   const [occupant] = await runningProjects(process.env, ({ isReady, service, dataFolders }) =>
     folder
       ? dataFolders.some((each) => isInside(realPath(folder), each))
-      : isReady && service !== undefined && portsOf(service).includes(port ?? 0),
+      : isReady && service !== undefined && portsOfService(service).includes(port ?? 0),
   );
   // --port cannot be used with --compose.
   if (isComposed)

@@ -44,9 +44,9 @@ export function isOfProject(options: StartOptions): boolean {
 }
 
 /** Gives the caller of a detached start its ready message, and then writes that to the log. */
-export function releaseCaller(message: string): void {
+export function releaseCaller(message: string, exitCode: number): void {
   process.once('disconnect', () => process.stderr.write(message));
-  signalReady(message);
+  process.send?.({ text: message, exitCode } satisfies ReadySignal, () => {});
 }
 
 /** For a start in the foreground. It goes on without a record if the project has a broker, or the user no home. */

@@ -31,11 +31,8 @@ export async function ownCluster(start: string, variables: Variables, flag: stri
   throw new ProjectError(`the broker of the project in ${folder} ${state}, or name a cluster with ${flag}`);
 }
 
-/**
- * The settings for the clients of a project's broker. Throws ProjectError if its folder has lost them.
- * @param user by default that of the start
- */
-export function projectClients(service: ProjectService, user?: string): ClientSettings {
+/** The settings for the clients of a project's broker. Throws ProjectError if its folder has lost them. */
+export function projectClients(service: ProjectService): ClientSettings {
   const { bootstrapServers, registryUrl, proxyUrl, controlUrl, controlToken, secureFolder } = service;
   const settings = {
     bootstrapServers,
@@ -48,7 +45,7 @@ export function projectClients(service: ProjectService, user?: string): ClientSe
   const stored = readStoredClients(secureFolder);
   if (stored === undefined)
     throw new ProjectError(`${secureFolder} lacks the settings for clients: run \`ottla restart\``);
-  return { ...settings, signIn: signInOfUser(secureFolder, stored, user) };
+  return { ...settings, signIn: signInOfUser(secureFolder, stored) };
 }
 
 /** The value of `PROJECT_VARIABLE`. */

@@ -19,6 +19,7 @@ export type FlagKind =
   | 'first port'
   | 'release'
   | 'configs'
+  | 'way'
   | 'name'
   | 'path'
   | 'paths';
@@ -67,11 +68,16 @@ export const CLUSTER_FLAGS: Readonly<Record<ClusterFlagName, ClusterFlag>> = {
     'boolean',
     `require TLS and a password; write the keys and settings for clients to this folder (default ${DEFAULT_SECURE_FOLDER})`,
   ),
-  acls: flag('--acls', 'boolean', 'with --secure: users other than admin may do only what ACLs allow'),
+  signIn: flag(
+    '--sign-in <way>',
+    'way',
+    'how clients sign in; --secure is the way with a password (docs/testing/sign-in.md)',
+  ),
+  acls: flag('--acls', 'boolean', 'with a sign-in: users other than admin may do only what ACLs allow'),
   user: flag(
     '--user <name>',
     'name',
-    'with --secure: the settings for clients are for this user instead of admin (docs/starting/team-rules.md)',
+    'with a sign-in: the settings for clients are for this user instead of admin (docs/starting/team-rules.md)',
   ),
   config: flag('-c, --config <name=value...>', 'configs', 'any broker config of Apache Kafka; may be repeated'),
   remoteStorage: place(

@@ -24,10 +24,12 @@ export function clusterOf(contents: readonly Contents[]): ClusterSettings {
 
 /** The settings of a file, for a start that has chosen its way of signing in itself. */
 export function withoutSignIn(
-  { secure, user, acls, config, ...cluster }: ClusterSettings,
+  { secure, signIn, user, acls, config, ...cluster }: ClusterSettings,
   way: SignInWay,
 ): ClusterSettings {
-  const kept = Object.entries(config ?? {}).filter(([name]) => !secure || !/^(sasl|ssl|security)\./.test(name));
+  const kept = Object.entries(config ?? {}).filter(
+    ([name]) => signIn === way || !(secure || signIn) || !/^(sasl|ssl|security)\./.test(name),
+  );
   // Without users, ACLs would deny everything.
   const hasUsers = way !== 'none' && way !== 'tls';
   return {
@@ -45,10 +47,11 @@ const REPLACED_BY: Readonly<Partial<Record<ClusterFlagName, (flags: StartFlags) 
   port: ({ config }) => config?.get('listeners'),
   brokers: ({ compose }) => compose,
   secure: ({ compose }) => compose,
+  signIn: ({ compose }) => compose,
   acls: ({ compose }) => compose,
   user: ({ compose }) => compose,
-  compose: ({ port, brokers, controllers, from, secure }) =>
-    (port || undefined) ?? brokers ?? controllers ?? from ?? secure,
+  compose: ({ port, brokers, controllers, from, secure, signIn }) =>
+    (port || undefined) ?? brokers ?? controllers ?? from ?? secure ?? signIn,
   metrics: ({ metricsPort }) => metricsPort,
   metricsPort: ({ metrics }) => (metrics ? undefined : true),
   schemaRegistry: ({ schemaRegistryPort }) => schemaRegistryPort,
@@ -71,10 +74,10 @@ function valueAsFlag(name: ClusterFlagName, value: unknown, isForTests: boolean)
 }
 
 /** The super users of the team's cluster do not replace that of `secure`. */
-function configsOf({ config, secure }: ClusterSettings): Map<string, string> {
+function configsOf({ config, secure, signIn = 'none' }: ClusterSettings): Map<string, string> {
   const configs = propertiesOf(config);
   const superUsers = configs.get('super.users');
-  return secure === true && superUsers !== undefined
+  return (secure === true || signIn !== 'none') && superUsers !== undefined
     ? configs.set('super.users', `${superUsers};User:${SUPER_USER}`)
     : configs;
 }

@@ -31,7 +31,11 @@ export function resolveStart(
   contents: readonly Contents[] = [],
   warn: (text: string) => void = () => {},
 ): StartOptions {
-  const cluster = ofUser.signIn === undefined ? clusterOf(contents) : withoutSignIn(clusterOf(contents), ofUser.signIn);
+  const { signIn: written, ...others } = clusterOf(contents);
+  // The flag --secure stands for the way with a password.
+  const way = ofUser.signIn ?? (ofUser.secure !== undefined && written === 'none' ? 'plain' : undefined);
+  const cluster =
+    way === undefined ? { ...others, ...(written && { signIn: written }) } : withoutSignIn(clusterOf(contents), way);
   const isOfTest = caller === 'kit' || ofUser.startedBy !== undefined;
   const { flags: given, taken, displaced } = withCluster(ofUser, cluster, isOfTest ? 'kit' : caller);
   for (const name of displaced)
@@ -59,7 +63,10 @@ export function resolveStart(
         given.secure === true &&
         taken.includes('secure') && { secure: PrivateFolder.temporary().path }),
       ...((given.signIn ?? 'none') !== 'none' &&
-        typeof ofUser.secure !== 'string' && { secure: PrivateFolder.temporary().path }),
+        typeof ofUser.secure !== 'string' && {
+          secure:
+            caller === 'start' && !isOfTest && given.control === undefined ? true : PrivateFolder.temporary().path,
+        }),
     },
     caller,
     {
@@ -118,7 +125,7 @@ function withMode(
   const isTest = caller !== 'start' || control !== undefined;
   if ((controllers ?? 1) > 1) refuseControllers(flags, isTest);
   if (isTest) return { ...options, mode: 'test', controllers, brokerPort };
-  for (const [name, value] of Object.entries({ faults, turbulence, 'sign-in': flags.signIn }))
+  for (const [name, value] of Object.entries({ faults, turbulence }))
     if (value !== undefined) refuse(`--${name}`, 'is for tests: add --control 127.0.0.1:0, or use ottla run');
   return { ...(options as Omit<typeof options, keyof KitFlags>), mode: 'server' };
 }

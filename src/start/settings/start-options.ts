@@ -141,6 +141,8 @@ interface CommonFlags extends ConfigFlags, ConsoleFlags, LogOptions {
   /** Whether the caller waits for the ready signal of this process, and then ends. */
   readonly detach?: true;
   readonly check?: boolean;
+  /** Whether `ottla restart` has called this start. */
+  readonly restarted?: true;
   /** Configs that take precedence over `config`, and that `ottla restart` does not repeat. */
   readonly configOnce?: Properties;
   /** The path of the project's file, which is the first of `contents` if it has any. */
@@ -169,7 +171,7 @@ interface NodeFlags {
   readonly acls?: boolean;
   /** The user in the settings that `secure` writes for clients. */
   readonly user?: string;
-  /** Only for tests. Each way but `none` implies `secure`. */
+  /** Each way but `none` implies `secure`. */
   readonly signIn?: SignInWay | undefined;
   /** Set by the entry point of the container image, to a mounted `server.properties` if there is one. */
   readonly image?: string | true;

@@ -104,16 +104,17 @@ async function settingsOf(options: TestClusterOptions, schema: Schema, defaultBr
   const all = await readAllContents([...files, Object.fromEntries(stated)]);
   // The keys of a test are in memory, so the planner does not get these two.
   const {
-    signIn: way,
+    signIn: named,
     secure: isSecure,
     ...flags
   } = withCellOfRun(flagsOf(options), clusterOf(all), defaultBrokers !== undefined);
-  const cluster = way === undefined ? clusterOf(all) : withoutSignIn(clusterOf(all), way);
+  const { signIn: written, ...cluster } = named === undefined ? clusterOf(all) : withoutSignIn(clusterOf(all), named);
+  const way = named ?? (isSecure && written === 'none' ? undefined : written);
   const contents = all.filter(hasContents);
   const given = new Map([...propertiesOf(cluster.config), ...(flags.config ?? [])]);
   const { signIn, credentials } =
     way !== 'none' && (way ?? isSecure ?? cluster.secure)
-      ? await secure({ given, users: usersOf(contents), user: cluster.user }, way)
+      ? await secure({ given, users: usersOf(contents), user: cluster.user, way })
       : {};
   if (signIn !== undefined) contents.push({ users: { ...signIn.users, [signIn.username]: signIn.password } });
   // The keys of a test are in memory, so its authorizer is turned on as ACLs do it.

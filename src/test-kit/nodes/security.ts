@@ -1,15 +1,12 @@
 import { systemClock, systemRandom } from '../../base/index.ts';
 import type { KafkajsPassword, TestCredentials, TestSecurity } from '../api/index.ts';
-import { signInBy, signInOf, type Proof, type SignIn, type SignInWishes } from '../../start/launch/index.ts';
+import { signInOf, type Proof, type SignIn, type SignInWishes } from '../../start/launch/index.ts';
 import { hasPassword } from '../../start/clients/index.ts';
 
 const USER = 'test';
 
-/** Makes keys and a password, and the configs of a listener. @param way undefined for all mechanisms with a password */
-export async function secure(
-  wishes: SignInWishes,
-  way: SignIn['way'] | undefined,
-): Promise<{ signIn: SignIn; credentials: TestSecurity }> {
+/** Makes keys and a password, and the configs of a listener. */
+export async function secure(wishes: SignInWishes): Promise<{ signIn: SignIn; credentials: TestSecurity }> {
   const { users } = wishes;
   const { newSecurity } = await import('../../security/authentication/certificates/index.ts');
   const password = users[USER] ?? systemRandom.bytes(18).toString('base64url');
@@ -24,8 +21,7 @@ export async function secure(
     ['ssl.keystore.certificate.chain', server.certificatePem],
     ['ssl.truststore.certificates', authority.certificatePem],
   ] as const;
-  const parameters = [new Map(added), { username: USER, password }, users, wishes] as const;
-  const signIn = way === undefined ? signInOf(...parameters) : await signInBy(way, ...parameters);
+  const signIn = await signInOf(new Map(added), { username: USER, password }, users, wishes);
   const hasTls = signIn.protocol !== 'SASL_PLAINTEXT';
   const mechanism = signIn.mechanism.toLowerCase() as Lowercase<SignIn['mechanism']>;
   const credentialsOf = (proof: Proof): TestCredentials => {

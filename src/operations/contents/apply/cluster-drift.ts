@@ -31,10 +31,11 @@ export async function driftOf(
 ): Promise<{ readonly drift: Difference[]; readonly uncompared: string[] }> {
   const file = clusterOf(all);
   const [drift, uncompared] = [[] as Difference[], [] as string[]];
-  if ((file.as ?? file.brokers ?? file.secure ?? file.acls ?? file.config) === undefined) return { drift, uncompared };
+  if ((file.as ?? file.brokers ?? file.secure ?? file.signIn ?? file.acls ?? file.config) === undefined)
+    return { drift, uncompared };
   const { client } = source;
   const topics = allSucceeded(await describeTopics(client));
-  const { as, secure, hasOtherSignIn, rules, shown } = await readRules({ ...source, note: () => {} }, topics);
+  const { as, signIn, hasOtherSignIn, rules, shown } = await readRules({ ...source, note: () => {} }, topics);
   const compare = (name: string, actual: Value, wanted: Value): void => {
     if (wanted === undefined || actual === wanted) return;
     drift.push({ resource: 'cluster', kind: 'drift', text: `${name} is ${actual}, and ${wanted} by the file` });
@@ -46,16 +47,22 @@ export async function driftOf(
   compare('the release', as, release);
   const { length: count } = (await describeCluster(client)).brokers;
   if (count < (file.brokers ?? 1)) compare('the number of brokers', count, file.brokers);
-  if (file.secure === true && hasOtherSignIn) uncompared.push('the sign-in');
-  else compare('secure', secure, file.secure ?? (isWhole ? false : undefined));
+  const isSecure = file.secure === true || (file.signIn ?? 'none') !== 'none';
+  // The mechanisms with a password are compared as configs.
+  const kindOf = (way: string): string => (/^(plain|scram)/.test(way) ? 'a password' : way);
+  const way = file.signIn ?? (isSecure ? 'plain' : isWhole || file.secure === false ? 'none' : undefined);
+  if (isSecure && hasOtherSignIn) uncompared.push('the sign-in');
+  else compare('the sign-in', kindOf(signIn), way && kindOf(way));
+  const hasPasswords = [signIn, way ?? 'none'].every((each) => kindOf(each) === 'a password');
   const stated = propertiesOf(file.config ?? {});
   const hasAcls =
     stated.delete('authorizer.class.name') || file.acls === true || all.some(({ acls }) => acls !== undefined);
   if (hasAcls || isWhole)
     compare('the authorizer', (await readAcls(client)) === 'disabled' ? 'off' : 'on', hasAcls ? 'on' : 'off');
   const defaults = new Map([...startDefaults(release, file.brokers), ...SIGN_IN]);
+  if (file.signIn !== undefined) defaults.set(MECHANISMS, file.signIn.toUpperCase());
   for (const name of new Set([...stated.keys(), ...(isWhole && isReadable ? rules.keys() : [])])) {
-    if (SIGN_IN.has(name) && !(secure && file.secure === true)) continue;
+    if (SIGN_IN.has(name) && !hasPasswords) continue;
     const definition = brokerConfigs.get(name);
     const value = rules.get(name) ?? SIGN_IN.get(name) ?? shown.get(name);
     const wanted = canonical(name, stated.get(name) ?? defaults.get(name)) ?? 'unset';

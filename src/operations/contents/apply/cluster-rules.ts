@@ -25,6 +25,7 @@ import {
 import { METADATA_VERSION } from '../../../metadata/index.ts';
 import { closestRelease, defaultsOf, readImitation } from '../../../server/index.ts';
 import { isDenied } from './rights-differences.ts';
+import type { SignInWay } from '../../../start/settings/index.ts';
 
 export interface RulesSource {
   readonly client: Client;
@@ -37,7 +38,8 @@ export interface ClusterRules {
   readonly as: string;
   /** Those that a start needs. */
   readonly brokers: number;
-  readonly secure: boolean;
+  /** As the client has signed in. Several mechanisms with a password are in `rules`. */
+  readonly signIn: SignInWay;
   /** Whether the client has come through an open listener, and others are not open. */
   readonly hasOtherSignIn: boolean;
   /** The configs that a client can notice, as far as they are known. */
@@ -102,7 +104,7 @@ export async function readRules(source: RulesSource, topics: readonly TopicDescr
   // What the source's brokers can meet, the start's must meet too.
   for (const [name, value] of ofReplicas)
     if (Number(value) > brokers && Number(value) <= all.length) rules.set(name, String(brokers));
-  const secure = addSignIn(source, valueOf(MECHANISMS), rules);
+  const signIn = addSignIn(source, valueOf(MECHANISMS), rules);
   const others = splitList(shown.get('listener.security.protocol.map') ?? '').filter((entry) => {
     const [name, protocol] = entry.split(':');
     return (
@@ -110,10 +112,10 @@ export async function readRules(source: RulesSource, topics: readonly TopicDescr
       splitList(shown.get('advertised.listeners') ?? '').some((each) => each.startsWith(`${name}://`))
     );
   });
-  const hasOtherSignIn = !secure && others.some((entry) => !entry.startsWith(`${listener}:`));
+  const hasOtherSignIn = signIn === 'none' && others.some((entry) => !entry.startsWith(`${listener}:`));
   if (hasOtherSignIn)
     note(`Not copied: the listeners ${others.join(', ')}. To copy a way of signing in, connect through its listener.`);
-  return { as, brokers, secure, hasOtherSignIn, rules, shown };
+  return { as, brokers, signIn, hasOtherSignIn, rules, shown };
 }
 
 function noticeable(
@@ -228,23 +230,37 @@ async function brokerConfigsOf(
   return inherited;
 }
 
-/** Adds the configs for the listener that the client has used. Returns whether clients sign in there. */
-function addSignIn({ properties, note }: RulesSource, listed: string | undefined, rules: Map<string, string>): boolean {
+/** Adds the configs for the listener that the client has used, and returns how clients sign in there. */
+function addSignIn(
+  { properties, note }: RulesSource,
+  listed: string | undefined,
+  rules: Map<string, string>,
+): SignInWay {
   const protocol = properties.get('security.protocol')?.toUpperCase() ?? 'PLAINTEXT';
-  const hasCertificate = properties.has('ssl.keystore.location') || properties.has('ssl.keystore.key');
-  const standIn = 'A start takes passwords in their place, for the same principals.';
-  if (hasCertificate && protocol.endsWith('SSL')) note(`Not copied: client certificates. ${standIn}`);
-  else if (protocol === 'SSL') note('Not copied: TLS without a sign-in. Clients of a start use PLAINTEXT.');
-  if (!protocol.startsWith('SASL_')) return protocol === 'SSL' && hasCertificate;
-  if (protocol === 'SASL_PLAINTEXT') rules.set(PROTOCOL, protocol);
+  const hasCertificate =
+    protocol.endsWith('SSL') && (properties.has('ssl.keystore.location') || properties.has('ssl.keystore.key'));
+  if (!protocol.startsWith('SASL_')) return protocol !== 'SSL' ? 'none' : hasCertificate ? 'mtls' : 'tls';
+  if (hasCertificate) note('Not copied: client certificates beside SASL.');
   const own = properties.get('sasl.mechanism')?.toUpperCase() ?? 'PLAIN';
   const isKnown = splitList(listed ?? '').includes(own);
   if (!isKnown) note(`Unknown: whether the cluster has other SASL mechanisms than ${own}.`);
   const enabled = isKnown ? splitList(listed ?? '') : [own];
-  const { copied = [], others = [] } = Object.groupBy(enabled, (each) =>
-    WITH_PASSWORD.includes(each) ? 'copied' : 'others',
-  );
-  if (others.length > 0) note(`Not copied: the sign-in with ${others.join(' and ')}. ${standIn}`);
-  if (copied.length > 0) rules.set(MECHANISMS, copied.join());
-  return true;
+  // Amazon's libraries for other languages than Java send their signature as a token.
+  const isIam =
+    own === 'AWS_MSK_IAM' ||
+    (own === 'OAUTHBEARER' &&
+      (enabled.includes('AWS_MSK_IAM') || /\.IAM/.test(properties.get('sasl.login.callback.handler.class') ?? '')));
+  const way = isIam ? 'aws-msk-iam' : own === 'OAUTHBEARER' ? 'oauthbearer' : undefined;
+  const passwords = enabled.filter((each) => WITH_PASSWORD.includes(each));
+  const copied = way === undefined ? passwords : isIam ? ['AWS_MSK_IAM', 'OAUTHBEARER'] : [own];
+  const others = enabled.filter((each) => !copied.includes(each));
+  if (others.length > 0)
+    note(
+      `Not copied: the sign-in with ${others.join(' and ')}.${others.includes(own) ? ' A start takes passwords in its place, for the same principals.' : ''}`,
+    );
+  if (way !== undefined && protocol === 'SASL_PLAINTEXT') note(`Not copied: ${own} without TLS. A start has TLS.`);
+  if (way !== undefined) return way;
+  if (protocol === 'SASL_PLAINTEXT') rules.set(PROTOCOL, protocol);
+  if (passwords.length > 0) rules.set(MECHANISMS, passwords.join());
+  return (passwords.includes(own) ? own : (passwords[0] ?? 'PLAIN')).toLowerCase() as SignInWay;
 }

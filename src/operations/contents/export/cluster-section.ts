@@ -2,11 +2,11 @@
 import { BrokerConfig, IMITATED_RELEASE, mergeProperties } from '../../../config/index.ts';
 import { STANDARD_AUTHORIZER } from '../../../security/authorization/index.ts';
 import type { ClusterSettings } from '../../target/index.ts';
-import { canonical, startDefaults, type ClusterRules } from '../apply/cluster-rules.ts';
+import { canonical, MECHANISMS, startDefaults, type ClusterRules } from '../apply/cluster-rules.ts';
 
 /** @param hasAuthorizer also without ACLs, it refuses clients */
 export function clusterSection(
-  { as, brokers, secure, rules }: ClusterRules,
+  { as, brokers, signIn, rules }: ClusterRules,
   hasAuthorizer: boolean,
   note: (text: string) => void,
 ): ClusterSettings {
@@ -18,15 +18,17 @@ export function clusterSection(
     config.delete(name);
     note(`Not copied, because a start would refuse it: ${message}.`);
   }
-  if (hasAuthorizer && !secure) config.set('authorizer.class.name', STANDARD_AUTHORIZER);
+  const hasUsers = signIn !== 'none' && signIn !== 'tls';
+  if (config.get(MECHANISMS) === signIn.toUpperCase()) config.delete(MECHANISMS);
+  if (hasAuthorizer && !hasUsers) config.set('authorizer.class.name', STANDARD_AUTHORIZER);
   const typed = (text: string): string | number | boolean =>
     /^(true|false|-?(0|[1-9]\d{0,14}))$/.test(text) ? (JSON.parse(text) as number | boolean) : text;
   return {
     as,
     ...(brokers > 1 && { brokers }),
     strict: true,
-    ...(secure && { secure }),
-    ...(secure && hasAuthorizer && { acls: true }),
+    ...(signIn !== 'none' && { signIn }),
+    ...(hasUsers && hasAuthorizer && { acls: true }),
     ...(config.size > 0 && { config: Object.fromEntries([...config].map(([name, text]) => [name, typed(text)])) }),
   };
 }

@@ -79,7 +79,7 @@ export async function exportCluster(source: SchemaSource & RulesSource, options:
   };
   if (cluster.acls === true && cluster.user === undefined)
     note('Clients of a start are a super user. To meet the ACLs, name your service in cluster.user, or with --user.');
-  else if (cluster.secure !== true && settings.acls.length > 0)
+  else if (cluster.acls !== true && settings.acls.length > 0)
     note(
       'The ACLs turn on the authorizer of a start, and their users are not exported. Start with --secure to be a super user.',
     );

@@ -15,7 +15,7 @@ const only = <T extends object>(all: T | null | undefined, isKept: (name: string
 export function withKeptSettings(earlier: ClusterSettings, exported: ClusterSettings | undefined): ClusterSettings {
   const isKept = (name: string): boolean =>
     name === 'user'
-      ? exported?.secure === true
+      ? exported?.signIn !== undefined && exported.signIn !== 'tls'
       : name === 'schemaRegistry' ||
         (Object.hasOwn(CLUSTER_FLAGS, name) && CLUSTER_FLAGS[name as ClusterFlagName].isPlace === true);
   if (exported === undefined) return only(earlier, (name) => name === 'compose' || isKept(name));

@@ -27,6 +27,7 @@ import {
   MAX_BROKERS,
   ORIGINS,
   releaseText,
+  SIGN_IN_WAYS,
   type FlagKind,
   type Origin,
 } from '../../../start/settings/index.ts';
@@ -52,6 +53,7 @@ const SCHEMAS: Readonly<Record<FlagKind, Schema>> = {
       v.metadata({ properties: Object.fromEntries([...brokerConfigs.keys()].map((name) => [name, {}])) }),
     ),
   ),
+  way: v.picklist(SIGN_IN_WAYS),
   name: v.pipe(text, v.regex(/^\P{C}+$/u, 'a name')),
   path,
   paths: v.union([
@@ -86,7 +88,7 @@ export const clusterSchema = closedObject(
 const CONFLICTS = [
   ['dataDir', 'memory'],
   ['dataDir', 'from'],
-  ...(['port', 'brokers', 'from', 'secure', 'acls'] as const).map((name) => ['compose', name] as const),
+  ...(['port', 'brokers', 'from', 'secure', 'signIn', 'acls'] as const).map((name) => ['compose', name] as const),
 ] as const;
 
 /**

@@ -15,7 +15,7 @@ import {
 } from '../../../client/index.ts';
 import type { ContentsTarget, InitialContents } from '../../../start/settings/index.ts';
 import type { Acl } from '../../../metadata/index.ts';
-import type { Part } from '../../../schemas/serde/index.ts';
+import { isPlainObject, type Part } from '../../../schemas/serde/index.ts';
 import { unfinishedContentsWarning } from '../../../storage/index.ts';
 import { expiryCheckOf } from '../../../schemas/readable-records/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
@@ -35,9 +35,9 @@ import { entityText, withCurrentValues } from '../files/quotas.ts';
 import { recordsInSteps } from '../files/record-file.ts';
 import { addSubject, existingSubjects, type Undo } from '../files/schemas.ts';
 import { wantedBy, type Wanted } from '../files/wanted.ts';
-import { placeInList } from '../files/record-places.ts';
+import { isFromFile, placeInList } from '../files/record-places.ts';
 import { CheckedRecords } from './checked-records.ts';
-import { importVersions } from './imported-schemas.ts';
+import { importVersions, movedIds, withMovedIds } from './imported-schemas.ts';
 import { LoadMark } from './load-mark.ts';
 import { missingRecordsOf } from './loaded-records.ts';
 import { withTargetOf } from './running-target.ts';
@@ -60,7 +60,7 @@ export async function fill(
     const wanted = wantedBy(all);
     const warnings = [...wanted.warnings];
     const onWarning = (text: string): void => void warnings.push(text);
-    await addSubjects(target, wanted.subjects, all, undo, mark);
+    await addSubjects(target, wanted.subjects, all, undo, onWarning, mark);
     await addTopics(target, wanted.topics, all, undo, onWarning, mark, keptTopics);
     for (const [groupId, offsets] of wanted.groups) await addGroup(target, groupId, offsets, undo);
     await addAcls(target, wanted.acls ?? [], undo);
@@ -92,6 +92,7 @@ async function addSubjects(
   wanted: Wanted['subjects'],
   all: readonly Contents[],
   undo: Undo,
+  onWarning: (text: string) => void,
   mark?: LoadMark,
 ): Promise<void> {
   if (wanted.size === 0) return;
@@ -102,7 +103,7 @@ async function addSubjects(
   const undoOf = (name: string): Undo => (existing.has(name) ? [] : undo);
   // These come first, so that no other schema takes their ids.
   const imported = new Set<string>();
-  for (const [name] of open) if (await importVersions(target, name, all, undoOf(name))) imported.add(name);
+  for (const [name] of open) if (await importVersions(target, name, all, undoOf(name), onWarning)) imported.add(name);
   for (const [name, subject] of open) await addSubject(target, name, subject, imported.has(name) ? [] : undoOf(name));
 }
 
@@ -131,11 +132,25 @@ async function addTopics(
     .filter(({ name }) => !exists(name))
     .map((topic) => ((topic.replicationFactor ?? 0) > brokers ? { ...topic, replicationFactor: undefined } : topic));
   const encoded: { readonly topic: string; readonly records: CheckedRecords; readonly parts: Part[] }[] = [];
+  let moved: Promise<ReadonlyMap<number, number>> | undefined;
   const begun = new Map<string, (record: RecordToAppend) => boolean>();
   for (const [topic, given] of all.flatMap((contents) => Object.entries(contents.records ?? {}))) {
     if (exists(topic) && (keptTopics?.has(topic) ?? true) && mark?.topics.has(topic) !== true) continue;
     if (mark?.topics.has(topic) === true && exists(topic) && !begun.has(topic))
       begun.set(topic, await missingRecordsOf(target, topic, () => refuseOtherRecords(topic, mark)));
+    // In place, because the list knows the lines of its records.
+    if (
+      !isRecordFile(given) &&
+      isFromFile(given) &&
+      given.some((each) => isPlainObject(each) && (each.schema ?? each.keySchema) !== undefined)
+    ) {
+      const ids = await (moved ??= movedIds(target, all));
+      if (ids.size > 0)
+        Object.assign(
+          given,
+          given.map((each) => withMovedIds(each, ids)),
+        );
+    }
     const records = new CheckedRecords((place) =>
       isRecordFile(given) ? `${given.file}, line ${place}` : placeInList(topic, given, place),
     );

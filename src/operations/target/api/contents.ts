@@ -79,6 +79,15 @@ export interface ClusterSettings {
   readonly as?: string | number;
   readonly strict?: boolean;
   readonly secure?: boolean;
+  readonly signIn?:
+    | 'none'
+    | 'tls'
+    | 'plain'
+    | 'scram-sha-256'
+    | 'scram-sha-512'
+    | 'oauthbearer'
+    | 'mtls'
+    | 'aws-msk-iam';
   readonly acls?: boolean;
   readonly user?: string;
   readonly config?: Readonly<Record<string, string | number | boolean>>;

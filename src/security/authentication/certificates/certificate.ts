@@ -1,4 +1,4 @@
-import { createHash, generateKeyPairSync, sign, type KeyObject } from 'node:crypto';
+import { createHash, createPublicKey, generateKeyPairSync, sign, type KeyObject } from 'node:crypto';
 import { isIP } from 'node:net';
 import { AsnConvert, OctetString } from '@peculiar/asn1-schema';
 import * as x509 from '@peculiar/asn1-x509';
@@ -23,6 +23,8 @@ export interface Subject {
   /** Names and addresses for which a server's certificate is valid. Empty for clients. */
   readonly hosts?: readonly string[];
   readonly days: number;
+  /** By default a new one. */
+  readonly key?: KeyObject | undefined;
 }
 
 const DAY_MS = 86_400_000;
@@ -34,11 +36,12 @@ const COMMON_NAME = '2.5.4.3';
  * @param issuer the authority that signs the certificate; by default, the result is an authority with a self-signed certificate
  */
 export function issueCertificate(
-  { commonName, hosts = [], days }: Subject,
+  { commonName, hosts = [], days, key }: Subject,
   issuer: Identity | undefined,
   { clock, random }: { readonly clock: Pick<Clock, 'now'>; readonly random: Random },
 ): Identity {
-  const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  const privateKey = key ?? generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey;
+  const publicKey = createPublicKey(privateKey);
   const value = new x509.AttributeValue({ utf8String: commonName });
   const name = new x509.Name([
     new x509.RelativeDistinguishedName([new x509.AttributeTypeAndValue({ type: COMMON_NAME, value })]),

@@ -1,34 +1,44 @@
 /** An identity provider for tests: signed tokens, and an endpoint for the client credentials grant (RFC 6749, section 4.4). */
-import { generateKeyPairSync } from 'node:crypto';
+import { createPublicKey, type KeyObject } from 'node:crypto';
 import { SignJWT } from 'jose';
-import { silentLogger, systemClock } from '../../../base/index.ts';
+import { probePort, silentLogger, systemClock } from '../../../base/index.ts';
 import { HttpListener } from '../../../adapters/http/index.ts';
+import { generatedPassword } from '../../../config/index.ts';
+import { signingKey } from './issuer.ts';
 
 const ISSUER = 'ottla';
 const AUDIENCE = 'kafka';
 const HOST = '127.0.0.1';
 const HOUR_S = 3600;
-/** Longer than any test, and within the 24 days of a timer in JavaScript. */
+/** Within the 24 days of a timer in JavaScript. */
 const LIFETIME_S = 20 * 24 * HOUR_S;
 /** A client that asks for this scope gets a token that has expired. */
 export const EXPIRED_SCOPE = 'expired';
 
 export class TokenIssuer {
-  readonly #keys = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  readonly #key: KeyObject;
+  readonly #secret: string;
   readonly #secrets: ReadonlyMap<string, string>;
   #listener: HttpListener | undefined;
-  #port = 0;
+  #port: number;
   /** A broker and its forks share the endpoint. */
   readonly #users = new Set<object>();
 
-  /** @param secrets by client id, which becomes the user */
-  constructor(secrets: ReadonlyMap<string, string>) {
+  /**
+   * @param secret the signing key and the generated passwords follow from it
+   * @param secrets by client id, which becomes the user
+   * @param port is used if it is free
+   */
+  constructor(secret: string, secrets: ReadonlyMap<string, string> = new Map(), port = 0) {
+    this.#key = signingKey(secret, 'tokens');
+    this.#secret = secret;
+    this.#port = port;
     this.#secrets = secrets;
   }
 
   /** With these, a listener takes the tokens. */
   configsOf(listener: string): [string, string][] {
-    const keys = [{ ...this.#keys.publicKey.export({ format: 'jwk' }), kid: ISSUER, use: 'sig', alg: 'ES256' }];
+    const keys = [{ ...createPublicKey(this.#key).export({ format: 'jwk' }), kid: ISSUER, use: 'sig', alg: 'ES256' }];
     return [
       [
         `listener.name.${listener}.oauthbearer.sasl.server.callback.handler.class`,
@@ -44,7 +54,7 @@ export class TokenIssuer {
     const iat = Math.floor(systemClock.now() / 1000) - (isExpired ? LIFETIME_S + HOUR_S : 0);
     return new SignJWT({ iss: ISSUER, aud: AUDIENCE, sub: user, iat, exp: iat + LIFETIME_S })
       .setProtectedHeader({ alg: 'ES256', kid: ISSUER, typ: 'JWT' })
-      .sign(this.#keys.privateKey);
+      .sign(this.#key);
   }
 
   /** Valid after `open`. */
@@ -54,10 +64,14 @@ export class TokenIssuer {
 
   async open(user: object): Promise<void> {
     this.#users.add(user);
-    if (this.#listener !== undefined) return;
+    if (this.#users.size > 1 || this.#listener !== undefined) return;
+    const port = await probePort({ host: HOST, port: this.#port }).then(
+      () => this.#port,
+      () => 0,
+    );
     this.#listener = new HttpListener({
       name: 'the token endpoint',
-      listener: { host: HOST, port: this.#port },
+      listener: { host: HOST, port },
       maxConnections: 100,
       keepsAlive: false,
       timeoutMs: 10_000,
@@ -82,7 +96,8 @@ export class TokenIssuer {
     const basic = Buffer.from(/^basic (.*)/i.exec(request.headers.get('authorization') ?? '')?.[1] ?? '', 'base64');
     const [, id = form.get('client_id') ?? '', secret = form.get('client_secret')] =
       /^(.*?):(.*)$/s.exec(basic.toString()) ?? [];
-    if (this.#secrets.get(id) !== secret) return Response.json({ error: 'invalid_client' }, { status: 401 });
+    if ((this.#secrets.get(id) ?? generatedPassword(this.#secret, id)) !== secret)
+      return Response.json({ error: 'invalid_client' }, { status: 401 });
     const token = await this.token(id, form.get('scope') === EXPIRED_SCOPE);
     return Response.json({ access_token: token, token_type: 'Bearer', expires_in: LIFETIME_S });
   }

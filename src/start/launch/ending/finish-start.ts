@@ -17,6 +17,7 @@ import { foldersOnDisk } from '../plan/plan.ts';
 import { clientAddresses, controllerReadyEvent, readyEvent, type OpenTool, type ReadyEvent } from './ready-event.ts';
 import { startConsole, type StartedConsole } from './start-console.ts';
 import { proxyWarnings, startProxy } from './start-proxy.ts';
+import { isUserError } from '../../process/index.ts';
 
 /**
  * Resolves to the console, if it has opened one. Closes the nodes if a step fails.
@@ -40,20 +41,27 @@ export async function finishStart(
     return undefined;
   }
   const { single } = running;
+  let contentsProblem: string | undefined;
   let webConsole: StartedConsole | undefined;
   try {
     // Empty if the test kit has loaded them.
     const sources = plan.contents?.splice(0) ?? [];
-    await loadContents(plan, sources, running, host);
+    await loadContents(plan, sources, running, host).catch((error: unknown) => {
+      // The load has taken its changes back, and the project's former broker is gone.
+      if (plan.options.restarted !== true || !isUserError(error)) throw error;
+      contentsProblem = error.message;
+      sources.length = 0;
+    });
     if (stopping.isRequested) return undefined;
-    await compareContents(plan, sources, running, host);
+    if (contentsProblem === undefined) await compareContents(plan, sources, running, host);
     sources.length = 0;
     if (single !== undefined && supervisor !== undefined) supervisor.ready(single, running.diagnosis);
     else {
       if (single !== undefined) warnOfLowerMinIsr(single.image(), settings.config, logger);
       const proxy = await serveProxy(plan, running, host);
       webConsole = await startConsole(plan, running, logger);
-      onReady(await readyEvent(plan, running, { proxy, webConsole }, systemClock.elapsed() - startedMs));
+      const ready = await readyEvent(plan, running, { proxy, webConsole }, systemClock.elapsed() - startedMs);
+      onReady(contentsProblem === undefined ? ready : { ...ready, contentsProblem });
     }
   } catch (error) {
     await webConsole?.close();

@@ -48,6 +48,8 @@ export interface ReadyEvent {
   /** The folder with the settings for clients, of `--secure`. */
   readonly secureFolder?: string | undefined;
   readonly compose?: ComposeReport | undefined;
+  /** Why a restart has not loaded the contents. */
+  readonly contentsProblem?: string;
   /** Sentences for people: who can connect, and where old records are. */
   readonly notes: readonly string[];
   /** Sentences for people: how to set up clients. */

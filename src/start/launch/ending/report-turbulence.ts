@@ -17,7 +17,9 @@ export function reportTurbulence(
 ): number {
   const { describeTurbulence, unusedFaults } = running;
   const hasHadClients = ofTests.length > 0 || running.hasHadClients?.();
-  if (cell !== undefined && hasHadClients === false) addNote(cell, 'no Kafka client has connected');
+  // A cache of test results, or a wrong address, would otherwise make each cell pass.
+  const isUntested = cell !== undefined && hasHadClients === false;
+  if (isUntested) addNote(cell, 'no Kafka client has connected');
   for (const rule of unusedFaults?.() ?? [])
     printError(new Error(`warning: this rule of --faults has changed no request, and so has tested nothing: ${rule}`));
   const done = describeTurbulence?.();
@@ -25,7 +27,7 @@ export function reportTurbulence(
     // From 126 on, the command has not started or was ended by a signal. The proxy has its own clients.
     if (code < 126 && hasHadClients === false && running.proxyUrl === undefined && containers !== true)
       printError(new Error(NO_CLIENT));
-    return code;
+    return code === 0 && isUntested ? EXIT_FAILED : code;
   }
   if (code !== 0 && (ofTests.length === 0 || running.hasHadClients?.() === true)) process.stderr.write(`${done}\n`);
   if (code !== 0 && ofTests.length > 0) {

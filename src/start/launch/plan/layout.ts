@@ -52,7 +52,8 @@ export function clusterLayout(
     return { listeners, controller, configs: new Map([protocolMap(protocols)]), notes };
 
   const { interBrokerName } = readListeners(config).listeners;
-  const ofBrokers = obstacle(config, interBrokerName, BROKER_MECHANISM, superUsers);
+  const needsCertificate = options.signIn === 'mtls' ? 'only clients have certificates for it' : undefined;
+  const ofBrokers = needsCertificate ?? obstacle(config, interBrokerName, BROKER_MECHANISM, superUsers);
   const isControllerPlain = controller.securityProtocol === 'PLAINTEXT';
   const ofController = isControllerPlain
     ? undefined

@@ -72,7 +72,10 @@ export function refuseForCluster(
 }
 
 /** Throws ListenError for the first port in use. Without this check, the brokers on other ports would start first. */
-export async function refuseBusyPorts(listeners: readonly ClusterListener[], count: number): Promise<void> {
+export async function refuseBusyPorts(
+  listeners: readonly Pick<ClusterListener, 'name' | 'host' | 'port'>[],
+  count: number,
+): Promise<void> {
   for (const { name, host, port } of listeners.filter((each) => each.port !== 0)) {
     for (let each = port; each < port + count; each++) {
       const address = { name, host, port: each };

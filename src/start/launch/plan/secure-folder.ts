@@ -24,13 +24,13 @@ import {
   wordsOf,
   type StartOptions,
 } from '../../settings/index.ts';
-import { signInBy } from './sign-in-ways.ts';
 import type { PlanInput } from './plan-input.ts';
 import { PLAIN_USERS, signInOf, type Proof, type SignIn, type SignInWishes } from './sign-in.ts';
 import {
   CLIENT_FILES,
   CLIENT_FOLDERS,
   privateFiles,
+  readStoredClients,
   signInOfUser,
   writeClients,
   type ClientSignIn,
@@ -88,13 +88,14 @@ export async function secureFolder(
   const folder = await readSecureFolder(
     secure === true ? DEFAULT_SECURE_FOLDER : secure,
     host,
-    { given, users, user },
-    way === 'none' ? undefined : way,
+    { given, users, user, way: way === 'none' ? undefined : way },
+    options.mode !== 'server',
   );
   // The super users of the folder's own file stay.
   const properties = new Map([...(acls === true ? WITH_ACLS : []), ...folder.properties]);
-  // A file of a repository must not open a port to other machines.
-  const listeners = options.fromFile?.includes('secure') === true ? properties.get('listeners') : undefined;
+  // Only the flag --secure opens the port to other machines without --host.
+  const listeners =
+    options.fromFile?.includes('secure') === true || way !== undefined ? properties.get('listeners') : undefined;
   if (listeners !== undefined) properties.set('listeners', listeners.replace('://:', '://localhost:'));
   return { ...folder, properties };
 }
@@ -125,8 +126,9 @@ export async function readSecureFolder(
   path: string,
   host: string | undefined,
   wishes: SignInWishes = { given: new Map(), users: {}, user: undefined },
-  way?: SignIn['way'],
+  isForTests = false,
 ): Promise<SecureFolder> {
+  const { way } = wishes;
   const folder = resolve(path);
   const file = `${folder}/${BROKER_FILE}`;
   const written = readBrokerFile(folder);
@@ -155,13 +157,14 @@ export async function readSecureFolder(
     throw new UnusableConfigError([
       { name: '--sign-in', message: `--sign-in needs the password of ${SUPER_USER} in ${file}` },
     ]);
-  const parameters = [properties, { username: SUPER_USER, password: password ?? '' }, plainUsers, wishes] as const;
+  const ca =
+    way === 'mtls' ? (made?.files['ca.pem'] ?? diskFileSystem.readFile(`${folder}/ca.pem`).toString()) : undefined;
+  const tokenPort =
+    way === 'oauthbearer' ? Number(URL.parse(readStoredClients(folder)?.tokenUrl ?? '')?.port ?? 0) : undefined;
   const signIn =
     password === undefined
       ? undefined
-      : way === undefined
-        ? signInOf(...parameters)
-        : await signInBy(way, ...parameters);
+      : await signInOf(properties, { username: SUPER_USER, password }, plainUsers, { ...wishes, tokenPort, ca });
   const storedOf = (own: SignIn, bootstrapServers: string, registryUrl?: string): StoredClients => ({
     way: own.way,
     protocol: own.protocol,
@@ -171,7 +174,7 @@ export async function readSecureFolder(
     registryUrl,
     user: credentialsOf(own),
     superUser: credentialsOf(own.superUser),
-    wrong: own.wrong && { ...credentialsOf(own.wrong), ca: own.wrong.ca },
+    wrong: isForTests ? own.wrong && { ...credentialsOf(own.wrong), ca: own.wrong.ca } : undefined,
     others: own.accounts.map((each) => ({ ...credentialsOf(each), mechanism: each.mechanism })),
     passwordKey: new Secret(password ?? ''),
   });
