@@ -7,10 +7,13 @@ test('a new strict broker denies a group and a transactional id before it says t
   const kafka = new Kafka({ brokers: broker.addresses, retry: { retries: 0 }, logLevel: logLevel.NOTHING });
   const admin = kafka.admin();
   const producer = kafka.producer({ transactionalId: 'till', retry: { retries: 1, initialRetryTime: 1 } });
-  await Promise.allSettled([admin.describeGroups(['kitchen']), producer.connect().then(() => producer.transaction())]);
+  await Promise.allSettled([
+    admin.connect().then(() => admin.describeGroups(['kitchen'])),
+    producer.connect().then(() => producer.transaction()),
+  ]);
   await Promise.all([admin.disconnect(), producer.disconnect()]);
-  const codes = (await broker.requests({ api: 'FindCoordinator' })).map(
-    ({ answer }) => (answer as { errorCode: number }).errorCode,
-  );
+  const codes = (await broker.requests())
+    .filter(({ api, clientId }) => api === 'FindCoordinator' && clientId === 'kafkajs')
+    .map(({ answer }) => (answer as { errorCode: number }).errorCode);
   expect(new Set(codes)).toEqual(new Set([30, 53]));
 });
