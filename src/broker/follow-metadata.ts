@@ -1,5 +1,5 @@
 import { nextTurn, within } from '../base/index.ts';
-import { unsupportedConfigs } from '../config/index.ts';
+import { configSource, unsupportedConfigs } from '../config/index.ts';
 import {
   type Cluster,
   ConfigResourceType,
@@ -13,6 +13,7 @@ import { coordinatorTopicProblems, missingBrokers } from './coordinators.ts';
 import { LOGGERS } from './loggers.ts';
 import type { OpenedPartitions } from './open-partitions.ts';
 import { UnusableConfigError } from './settings.ts';
+import { readImitation } from '../server/index.ts';
 
 /** A stop waits this long for the metadata updates in progress. */
 const STOP_WAIT_MS = 5_000;
@@ -84,8 +85,12 @@ export async function checkClusterAtStart(
   if (recovered.topics.length > 0) await cluster.request('alterPartition', recovered);
   const problems = coordinatorTopicProblems(current.value, cluster.image());
   const tooFew = missingBrokers(current.value, cluster.image());
-  if (!mayBeJoined) problems.push(...tooFew);
-  else for (const { message } of tooFew) levels.logger(LOGGERS.broker).warn(`${message} before other brokers join`);
+  // Apache Kafka starts, and serves the clients that do not need that coordinator.
+  const { isStrict } = readImitation(current.value.layer(configSource.staticBroker)).settings;
+  if (!mayBeJoined && !isStrict) problems.push(...tooFew);
+  else
+    for (const { message } of tooFew)
+      levels.logger(LOGGERS.broker).warn(mayBeJoined ? `${message} before other brokers join` : message);
   if (problems.length > 0) throw new UnusableConfigError(problems);
 }
 

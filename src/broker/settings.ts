@@ -10,6 +10,7 @@ import {
   readListeners,
   readRemoteStorage,
   remoteStorageDefaults,
+  removedConfigNotes,
   resolveVariables,
   standaloneProperties,
   unknownConfigMessage,
@@ -110,7 +111,7 @@ export function readNodeSettings(texts: Properties, { wildcardHost }: { readonly
   const defaults = isMember ? memberProperties : standaloneProperties;
   const { config, problems, unknown } = BrokerConfig.from(
     mergeProperties(defaults, defaultsOf(imitation), remoteStorageDefaults(given), ofKafka),
-    [...defaults.keys()].filter((name) => !given.has(name)),
+    [...defaults.keys(), ...defaultsOf(imitation).keys()].filter((name) => !given.has(name)),
   );
   if (problems.length > 0) throw new UnusableConfigError(problems);
   const { listeners } = readListeners(config);
@@ -122,6 +123,7 @@ export function readNodeSettings(texts: Properties, { wildcardHost }: { readonly
     ...ofJaasFile,
     ...remote.notes,
     ...persisterNotes(config),
+    ...removedConfigNotes(given.keys(), imitation.release),
     ...[...given.keys()]
       .filter((name) => /^listener\.name\.[^.]*[A-Z]/.test(name))
       .map((name) => `${name} has no effect, as in Apache Kafka: write the name of the listener in lower case`),

@@ -30,9 +30,10 @@ export {
   IMITATED_RELEASE,
   imitatesBeforeKafka4,
   isBeforeKafka4,
+  removedBrokerConfigs,
   removedTopicConfigs,
   TIMESTAMP_DIFFERENCE,
-} from './definitions/removed-topic-configs.ts';
+} from './definitions/removed-configs.ts';
 export { isSecretConfig } from './definitions/secrets.ts';
 export { canonicalDouble, oneFolder, splitList } from './definitions/text.ts';
 export { topicConfigs, topicSynonyms, type TopicConfigName } from './definitions/topics.ts';
@@ -74,7 +75,7 @@ export {
   type JaasOption,
 } from './sources/jaas-text.ts';
 export { unknownConfigMessage } from './sources/unknown-names.ts';
-export { unsupportedConfigs } from './sources/unsupported-configs.ts';
+export { removedConfigNotes, unsupportedConfigs } from './sources/unsupported-configs.ts';
 export {
   asBrokerOf,
   asBrokerOfCandidates,
@@ -96,3 +97,4 @@ export {
 } from './sources/controller-store.ts';
 export { deletesRecords, isDeletingConfig } from './admin/deleting-configs.ts';
 export { effectOf } from './definitions/effects.ts';
+export { isInRelease } from './definitions/definition.ts';

@@ -4,11 +4,18 @@ import { startBroker } from '../../src/test-kit/index.ts';
 
 test('a new strict broker denies a group and a transactional id before it says that their coordinator is not available', async () => {
   await using broker = await startBroker({ strict: true, acls: [] });
-  const kafka = new Kafka({ brokers: broker.addresses, retry: { retries: 0 }, logLevel: logLevel.NOTHING });
+  const kafka = new Kafka({
+    brokers: broker.addresses,
+    retry: { retries: 1, initialRetryTime: 1 },
+    logLevel: logLevel.NOTHING,
+  });
   const admin = kafka.admin();
   const producer = kafka.producer({ transactionalId: 'till', retry: { retries: 1, initialRetryTime: 1 } });
   await Promise.allSettled([
-    admin.connect().then(() => admin.describeGroups(['kitchen'])),
+    admin
+      .connect()
+      .then(() => admin.listTopics())
+      .then(() => admin.describeGroups(['kitchen'])),
     producer.connect().then(() => producer.transaction()),
   ]);
   await Promise.all([admin.disconnect(), producer.disconnect()]);

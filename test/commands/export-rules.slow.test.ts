@@ -159,3 +159,40 @@ test.each([
 test('a user needs a sign-in', async () => {
   await expect(startBroker({ cluster: { user: 'billing' } })).rejects.toThrow('needs the option security');
 });
+
+test('a limit that Kafka 4 has removed is written as the source has it, and has no effect in that release', async () => {
+  const limit = 'message.timestamp.difference.max.ms';
+  const config = { [`log.${limit}`]: 60_000, 'group.coordinator.rebalance.protocols': 'classic' };
+  await using source = await startBroker({
+    as: '3.9',
+    config,
+    topics: ['orders', { name: 'bills', config: { [limit]: 1_000 } }],
+    schemaRegistry: true,
+  });
+  expect((await exported(source)).cluster?.config).toEqual(config);
+  const old = { value: 'tea', timestamp: Date.now() - 600_000 };
+  await using same = await startBroker({ files: [file] });
+  await using upgraded = await startBroker({ files: [file], as: '4.4' });
+  for (const topic of ['orders', 'bills']) {
+    await expect(same.produce(topic, old)).rejects.toThrow(/out of range/);
+    await upgraded.produce(topic, old);
+  }
+});
+
+test.each([
+  ['an open cluster', { 'allow.everyone.if.no.acl.found': true }],
+  ['an anonymous super user', { 'super.users': 'User:ANONYMOUS' }],
+])('the export of %s with an authorizer serves the same client', async (_, rule) => {
+  const config = { 'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer', ...rule };
+  await using source = await startBroker({ config, schemaRegistry: true });
+  expect((await exported(source)).cluster?.config).toEqual(config);
+});
+
+test('a strict broker starts although it has too few brokers for transactions, as Apache Kafka does', async () => {
+  await using broker = await startBroker({
+    strict: true,
+    config: { 'transaction.state.log.replication.factor': 3 },
+    records: { orders: ['tea'] },
+  });
+  expect(await broker.records('orders')).toHaveLength(1);
+});

@@ -75,6 +75,7 @@ export function editYaml(
       if (isDeepStrictEqual(before, after)) return node;
       if (isMap(node) && isObject(before) && isObject(after) && !node.has('<<')) {
         release(node);
+        node.flow &&= node.items.length > 0;
         node.items = node.items.filter((pair) => {
           const name = String(isScalar(pair.key) ? pair.key.value : pair.key);
           if (Object.hasOwn(after, name)) pair.value = updated(pair.value, before[name], after[name]);
@@ -87,6 +88,7 @@ export function editYaml(
       }
       if (isSeq(node) && Array.isArray(before) && Array.isArray(after)) {
         release(node);
+        node.flow &&= node.items.length > 0;
         const places = before.map((item) => successorOf(item, after));
         for (const [at, place] of places.entries())
           if (places.indexOf(place) !== at || place < 0) releaseAll(node.items[at]);

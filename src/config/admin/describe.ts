@@ -4,10 +4,11 @@ import type { ConfigDefinition, ConfigType, Properties } from '../definitions/de
 import { groupConfigs, groupSynonym, STREAMS_ASSIGNOR } from '../definitions/groups.ts';
 import { withCommas } from '../definitions/text.ts';
 import { withOlderLimit } from '../definitions/older-limits.ts';
-import { imitatesBeforeKafka4, isOfLaterRelease, removedTopicConfigs } from '../definitions/removed-topic-configs.ts';
+import { imitatesBeforeKafka4, isOfLaterRelease, removedTopicConfigs } from '../definitions/removed-configs.ts';
 import { topicConfigs, topicSynonyms, type TopicConfigName } from '../definitions/topics.ts';
 import { configSource, type BrokerConfig, type ConfigSource } from '../effective/broker-config.ts';
 import { streamsAssignorNames } from '../effective/group-config.ts';
+import { standaloneProperties } from '../definitions/node-defaults.ts';
 
 /** The value that one source has for a config or for one of its synonyms. */
 export interface DescribedSynonym {
@@ -154,7 +155,7 @@ function ownText(definition: ConfigDefinition, overrides: Properties): string | 
 
 function brokerValue(config: BrokerConfig, name: string): string | null {
   const definition = definitionOf(name);
-  if (definition?.name !== name) {
+  if (definition === undefined || !brokerConfigs.has(name)) {
     const layer = config.layers.find((each) => each.properties.has(name));
     return shown(definition, layer?.properties.get(name) ?? null);
   }
@@ -174,7 +175,15 @@ function synonymsOf(config: BrokerConfig, name: string): DescribedSynonym[] {
     for (const each of names) {
       const given = properties.get(each);
       const text = each === 'log.dirs' && given !== undefined ? withCommas(given) : given;
-      if (text !== undefined) all.push({ name: each, value: shown(definitionOf(each), text), source });
+      // The default of an imitated release is a default to clients too.
+      const isDefault =
+        source === configSource.staticBroker && config.isNodeDefault(each) && !standaloneProperties.has(each);
+      if (text !== undefined)
+        all.push({
+          name: each,
+          value: shown(definitionOf(each), text),
+          source: isDefault ? configSource.default : source,
+        });
     }
   }
   for (const each of names) {

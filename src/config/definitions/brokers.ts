@@ -11,6 +11,7 @@ import { shareGroupsConfigs } from './brokers/share-groups.ts';
 import { sslConfigs } from './brokers/ssl.ts';
 import { transactionsConfigs } from './brokers/transactions.ts';
 import { define, type ConfigDefinition, type ValuesOf } from './definition.ts';
+import { removedBrokerConfigs } from './removed-configs.ts';
 
 const table = {
   ...clusterConfigs,
@@ -54,7 +55,7 @@ export function brokerSynonyms(name: string): readonly string[] {
 
 /** The definition of a config, with or without a listener prefix (`listener.name.internal.ssl.keystore.type`). */
 export function definitionOf(name: string): ConfigDefinition | undefined {
-  const plain = brokerConfigs.get(name);
+  const plain = brokerConfigs.get(name) ?? removedBrokerConfigs.get(name);
   if (plain !== undefined || !name.startsWith('listener.name.')) return plain;
   const parts = name.split('.');
   // A SASL mechanism can follow the listener: listener.name.internal.plain.sasl.jaas.config.

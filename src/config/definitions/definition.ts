@@ -51,6 +51,10 @@ export interface ConfigDefinition<T extends ConfigValue = ConfigValue> {
   readonly supported: boolean;
   /** A file of a repository cannot set a broker config without this attribute. */
   readonly affects: ConfigEffect | undefined;
+  /** The first release after 2.8 that has it. Only for topic configs, and for broker configs that affect clients. */
+  readonly since: string | undefined;
+  /** The first release that no longer has it. */
+  readonly removedIn: string | undefined;
   readonly doc: string;
   parse(text: string): ParsedConfig<NonNullable<T>> | ConfigProblem;
   /** The problem of `parse` in the words of Kafka's ConfigDef, for clients; undefined for a valid value. */
@@ -63,6 +67,8 @@ interface Options {
   readonly internal?: true;
   readonly supported?: true;
   readonly affects?: ConfigEffect;
+  readonly since?: string;
+  readonly removedIn?: string;
   readonly doc: string;
 }
 interface WithDefault<D> {
@@ -128,6 +134,8 @@ class Definition<T extends ConfigValue> implements ConfigDefinition<T> {
   readonly internal: boolean;
   readonly supported: boolean;
   readonly affects: ConfigEffect | undefined;
+  readonly since: string | undefined;
+  readonly removedIn: string | undefined;
   readonly doc: string;
   readonly #default: Default | undefined;
   readonly #read: Reader<NonNullable<T>>;
@@ -142,6 +150,8 @@ class Definition<T extends ConfigValue> implements ConfigDefinition<T> {
     this.internal = options.internal ?? false;
     this.supported = options.supported ?? false;
     this.affects = options.affects;
+    this.since = options.since;
+    this.removedIn = options.removedIn;
     this.doc = options.doc;
     this.#default = options.default;
     this.#read = read;
@@ -336,3 +346,8 @@ export function define(table: Table): ReadonlyMap<string, ConfigDefinition> {
   const names = Object.keys(table).sort();
   return new Map(names.map((name) => [name, (table[name] as ConfigSpec<ConfigValue>).define(name)]));
 }
+
+/** @param release undefined for the latest one */
+export const isInRelease = ({ since = '0', removedIn }: ConfigDefinition, release: string | undefined): boolean =>
+  Number(since) <= Number(release || Infinity) &&
+  (removedIn === undefined || Number(release || Infinity) < Number(removedIn));

@@ -13,7 +13,7 @@ import type {
   Properties,
 } from '../definitions/definition.ts';
 import { withOlderLimit } from '../definitions/older-limits.ts';
-import { IMITATED_RELEASE, isBeforeKafka4 } from '../definitions/removed-topic-configs.ts';
+import { IMITATED_RELEASE, isBeforeKafka4 } from '../definitions/removed-configs.ts';
 import type { BrokerConfigReader, BrokerConfigValues, DerivedValues } from './broker-config-values.ts';
 import { brokenRules } from './broker-rules.ts';
 import { readListeners } from './listeners.ts';

@@ -1,8 +1,9 @@
 import { brokerConfigs } from '../definitions/brokers.ts';
-import type { Properties } from '../definitions/definition.ts';
+import { isInRelease, type Properties } from '../definitions/definition.ts';
 import { groupConfigs } from '../definitions/groups.ts';
 import { standaloneProperties } from '../definitions/node-defaults.ts';
 import { topicConfigs } from '../definitions/topics.ts';
+import { removedBrokerConfigs, removedTopicConfigs } from '../definitions/removed-configs.ts';
 
 /**
  * Values that cause no warning: those of a single node, and the thread count in the properties file that Apache Kafka
@@ -26,3 +27,12 @@ export function unsupportedConfigs(properties: Properties, kind: keyof typeof ta
     .map(([name]) => name)
     .sort();
 }
+
+/** One sentence for each of these broker or topic configs that the release has removed. */
+export const removedConfigNotes = (names: Iterable<string>, release: string | undefined): string[] =>
+  [...names].flatMap((name) => {
+    const definition = removedBrokerConfigs.get(name) ?? removedTopicConfigs.get(name);
+    return definition === undefined || isInRelease(definition, release)
+      ? []
+      : `${name} has no effect, because Kafka ${definition.removedIn} has removed it`;
+  });

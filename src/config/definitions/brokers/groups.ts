@@ -17,6 +17,7 @@ export const groupsConfigs = {
     nonEmpty: true,
     supported: true,
     affects: 'clients',
+    since: '3.7',
     doc: 'The supported group protocols; deprecated in Kafka.',
   }),
   'group.coordinator.threads': int({ default: 4, min: 1, affects: 'broker', doc: 'Threads of the group coordinator.' }),
@@ -132,6 +133,7 @@ export const groupsConfigs = {
     nonEmpty: true,
     supported: true,
     affects: 'clients',
+    since: '3.5',
     doc: 'Assignors of consumer groups; the first is the default.',
   }),
   'group.consumer.migration.policy': string({
@@ -140,6 +142,7 @@ export const groupsConfigs = {
     anyCase: true,
     supported: true,
     affects: 'clients',
+    since: '3.8',
     doc: 'Which conversions between the classic and the consumer protocol are allowed for a group with members.',
   }),
   'group.consumer.regex.refresh.interval.ms': int({
@@ -148,6 +151,7 @@ export const groupsConfigs = {
     internal: true,
     supported: true,
     affects: 'clients',
+    since: '4.1',
     doc: 'How often regular-expression subscriptions are matched against the topics again.',
   }),
   'group.consumer.max.size': int({
@@ -155,6 +159,7 @@ export const groupsConfigs = {
     min: 1,
     supported: true,
     affects: 'clients',
+    since: '3.5',
     doc: 'Maximum number of members of a consumer group.',
   }),
   'group.consumer.session.timeout.ms': int({
@@ -162,6 +167,7 @@ export const groupsConfigs = {
     min: 1,
     supported: true,
     affects: 'clients',
+    since: '3.5',
     doc: 'A consumer group member that sends no heartbeat for this long is removed, unless the group overrides it.',
   }),
   'group.consumer.min.session.timeout.ms': int({
@@ -169,6 +175,7 @@ export const groupsConfigs = {
     min: 1,
     supported: true,
     affects: 'clients',
+    since: '3.5',
     doc: 'Minimum session timeout that a consumer group can set.',
   }),
   'group.consumer.max.session.timeout.ms': int({
@@ -176,6 +183,7 @@ export const groupsConfigs = {
     min: 1,
     supported: true,
     affects: 'clients',
+    since: '3.5',
     doc: 'Maximum session timeout that a consumer group can set.',
   }),
   'group.consumer.heartbeat.interval.ms': int({
@@ -183,6 +191,7 @@ export const groupsConfigs = {
     min: 1,
     supported: true,
     affects: 'clients',
+    since: '3.5',
     doc: 'Heartbeat interval of consumer group members, unless the group overrides it.',
   }),
   'group.consumer.min.heartbeat.interval.ms': int({
@@ -190,6 +199,7 @@ export const groupsConfigs = {
     min: 1,
     supported: true,
     affects: 'clients',
+    since: '3.5',
     doc: 'Minimum heartbeat interval that a consumer group can set.',
   }),
   'group.consumer.max.heartbeat.interval.ms': int({
@@ -197,6 +207,7 @@ export const groupsConfigs = {
     min: 1,
     supported: true,
     affects: 'clients',
+    since: '3.5',
     doc: 'Maximum heartbeat interval that a consumer group can set.',
   }),
   'group.consumer.assignment.interval.ms': int({
@@ -205,6 +216,7 @@ export const groupsConfigs = {
     scope: 'cluster-wide',
     supported: true,
     affects: 'clients',
+    since: '4.3',
     doc: 'Minimum time between two assignments of a consumer group, unless the group overrides it.',
   }),
   'group.consumer.min.assignment.interval.ms': int({
@@ -212,6 +224,7 @@ export const groupsConfigs = {
     min: 0,
     supported: true,
     affects: 'clients',
+    since: '4.3',
     doc: 'Minimum assignment interval that a consumer group can set.',
   }),
   'group.consumer.max.assignment.interval.ms': int({
@@ -219,6 +232,7 @@ export const groupsConfigs = {
     min: 0,
     supported: true,
     affects: 'clients',
+    since: '4.3',
     doc: 'Maximum assignment interval that a consumer group can set.',
   }),
   'group.streams.max.size': int({
@@ -226,6 +240,7 @@ export const groupsConfigs = {
     min: 1,
     supported: true,
     affects: 'clients',
+    since: '4.1',
     doc: 'Maximum number of members of a streams group.',
   }),
   'group.streams.initial.rebalance.delay.ms': int({
@@ -233,6 +248,7 @@ export const groupsConfigs = {
     min: 0,
     supported: true,
     affects: 'clients',
+    since: '4.2',
     doc: 'How long a new streams group waits for more members before its first assignment.',
   }),
   'group.streams.session.timeout.ms': int({
@@ -240,6 +256,7 @@ export const groupsConfigs = {
     min: 1,
     supported: true,
     affects: 'clients',
+    since: '4.1',
     doc: 'A streams group member that sends no heartbeat for this long is removed, unless the group overrides it.',
   }),
   'group.streams.min.session.timeout.ms': int({
@@ -247,6 +264,7 @@ export const groupsConfigs = {
     min: 1,
     supported: true,
     affects: 'clients',
+    since: '4.1',
     doc: 'Minimum session timeout that a streams group can set.',
   }),
   'group.streams.max.session.timeout.ms': int({
@@ -254,6 +272,7 @@ export const groupsConfigs = {
     min: 1,
     supported: true,
     affects: 'clients',
+    since: '4.1',
     doc: 'Maximum session timeout that a streams group can set.',
   }),
   'group.streams.heartbeat.interval.ms': int({
@@ -261,6 +280,7 @@ export const groupsConfigs = {
     min: 1,
     supported: true,
     affects: 'clients',
+    since: '4.1',
     doc: 'Heartbeat interval of streams group members, unless the group overrides it.',
   }),
   'group.streams.min.heartbeat.interval.ms': int({
@@ -268,6 +288,7 @@ export const groupsConfigs = {
     min: 1,
     supported: true,
     affects: 'clients',
+    since: '4.1',
     doc: 'Minimum heartbeat interval that a streams group can set.',
   }),
   'group.streams.max.heartbeat.interval.ms': int({
@@ -275,6 +296,7 @@ export const groupsConfigs = {
     min: 1,
     supported: true,
     affects: 'clients',
+    since: '4.1',
     doc: 'Maximum heartbeat interval that a streams group can set.',
   }),
   'group.streams.assignment.interval.ms': int({
@@ -283,6 +305,7 @@ export const groupsConfigs = {
     scope: 'cluster-wide',
     supported: true,
     affects: 'clients',
+    since: '4.3',
     doc: 'Minimum time between two assignments of a streams group, unless the group overrides it.',
   }),
   'group.streams.min.assignment.interval.ms': int({
@@ -290,6 +313,7 @@ export const groupsConfigs = {
     min: 0,
     supported: true,
     affects: 'clients',
+    since: '4.3',
     doc: 'Minimum assignment interval that a streams group can set.',
   }),
   'group.streams.max.assignment.interval.ms': int({
@@ -297,6 +321,7 @@ export const groupsConfigs = {
     min: 0,
     supported: true,
     affects: 'clients',
+    since: '4.3',
     doc: 'Maximum assignment interval that a streams group can set.',
   }),
   'group.streams.num.standby.replicas': int({
@@ -304,6 +329,7 @@ export const groupsConfigs = {
     min: 0,
     supported: true,
     affects: 'clients',
+    since: '4.1',
     doc: 'Standby replicas per task, unless the group overrides it.',
   }),
   'group.streams.max.standby.replicas': int({
@@ -311,6 +337,7 @@ export const groupsConfigs = {
     min: 0,
     supported: true,
     affects: 'clients',
+    since: '4.1',
     doc: 'Maximum number of standby replicas that a streams group can set.',
   }),
   'group.consumer.assignor.offload.enable': boolean({
@@ -318,6 +345,7 @@ export const groupsConfigs = {
     scope: 'cluster-wide',
     internal: true,
     affects: 'clients',
+    since: '4.4',
     doc: 'Compute the assignments of consumer groups on a background thread.',
   }),
   'group.streams.assignor.offload.enable': boolean({
@@ -325,6 +353,7 @@ export const groupsConfigs = {
     scope: 'cluster-wide',
     internal: true,
     affects: 'clients',
+    since: '4.4',
     doc: 'Compute the assignments of streams groups on a background thread.',
   }),
   'group.streams.acceptable.recovery.lag': long({
@@ -333,6 +362,7 @@ export const groupsConfigs = {
     internal: true,
     supported: true,
     affects: 'clients',
+    since: '4.4',
     doc: 'Maximum lag, in records, at which a member can take over an active task.',
   }),
   'group.streams.num.warmup.replicas': int({
@@ -340,6 +370,7 @@ export const groupsConfigs = {
     min: 0,
     internal: true,
     affects: 'clients',
+    since: '4.4',
     doc: 'Number of tasks that can warm up on another member at the same time.',
   }),
   'group.streams.task.offset.interval.ms': int({
@@ -348,6 +379,7 @@ export const groupsConfigs = {
     internal: true,
     supported: true,
     affects: 'clients',
+    since: '4.4',
     doc: 'How often members report the changelog offsets of their tasks.',
   }),
   'group.streams.rack.aware.assignment.tags': list({
@@ -356,6 +388,7 @@ export const groupsConfigs = {
     check: distinctItems,
     supported: true,
     affects: 'clients',
+    since: '4.4',
     doc: 'The client tags over which standby tasks are spread.',
   }),
   'group.streams.max.warmup.replicas': int({
@@ -363,6 +396,7 @@ export const groupsConfigs = {
     min: 0,
     internal: true,
     affects: 'clients',
+    since: '4.4',
     doc: 'Maximum number of warm-up replicas that a streams group can set.',
   }),
   'group.streams.min.task.offset.interval.ms': int({
@@ -371,17 +405,20 @@ export const groupsConfigs = {
     internal: true,
     supported: true,
     affects: 'clients',
+    since: '4.4',
     doc: 'Minimum task offset interval that a streams group can set.',
   }),
   'group.streams.assignors': list({
     default: ['sticky'],
     nonEmpty: true,
     affects: 'clients',
+    since: '4.4',
     doc: 'The task assignors of streams groups; the first is the default.',
   }),
   'group.streams.topology.description.plugin.class': className({
     default: null,
     affects: 'clients',
+    since: '4.4',
     doc: 'The plug-in that stores the topology descriptions of streams groups.',
   }),
 };

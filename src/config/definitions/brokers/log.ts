@@ -129,6 +129,7 @@ export const logConfigs = {
     scope: 'cluster-wide',
     supported: true,
     affects: 'clients',
+    since: '3.8',
     doc: 'Level for gzip: 1 to 9, or -1 for the default of the library.',
   }),
   'compression.lz4.level': int({
@@ -138,6 +139,7 @@ export const logConfigs = {
     scope: 'cluster-wide',
     supported: true,
     affects: 'clients',
+    since: '3.8',
     doc: 'Level for lz4.',
   }),
   'compression.zstd.level': int({
@@ -147,6 +149,7 @@ export const logConfigs = {
     scope: 'cluster-wide',
     supported: true,
     affects: 'clients',
+    since: '3.8',
     doc: 'Level for zstd.',
   }),
   'log.segment.bytes': int({
@@ -328,6 +331,7 @@ export const logConfigs = {
     scope: 'cluster-wide',
     supported: true,
     affects: 'clients',
+    since: '3.6',
     doc: "Maximum time that a record's timestamp may be before the broker's; older records are refused.",
   }),
   'log.message.timestamp.after.max.ms': long({
@@ -336,6 +340,7 @@ export const logConfigs = {
     scope: 'cluster-wide',
     supported: true,
     affects: 'clients',
+    since: '3.6',
     doc: "Maximum time that a record's timestamp may be after the broker's; newer records are refused.",
   }),
   'log.cleaner.enable': boolean({
@@ -428,6 +433,7 @@ export const logConfigs = {
     scope: 'cluster-wide',
     supported: true,
     affects: 'clients',
+    since: '3.4',
     doc: 'The state of an idempotent producer that wrote nothing for this long is removed.',
   }),
   'producer.id.expiration.check.interval.ms': int({
@@ -436,6 +442,7 @@ export const logConfigs = {
     internal: true,
     supported: true,
     affects: 'clients',
+    since: '3.4',
     doc: 'How often partitions check for expired producers.',
   }),
   'max.decompressed.message.bytes': int({
@@ -445,6 +452,7 @@ export const logConfigs = {
     scope: 'cluster-wide',
     supported: true,
     affects: 'clients',
+    since: '4.4',
     doc: 'Maximum size of one produced record of a compressed batch, after decompression.',
   }),
 };

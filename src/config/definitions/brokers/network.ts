@@ -145,6 +145,7 @@ export const networkConfigs = {
     min: 1,
     supported: true,
     affects: 'clients',
+    since: '3.8',
     doc: 'Maximum number of partitions in one DescribeTopicPartitions response.',
   }),
   'num.network.threads': int({

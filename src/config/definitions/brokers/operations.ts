@@ -71,6 +71,7 @@ export const operationsConfigs = {
     min: 1,
     supported: true,
     affects: 'clients',
+    since: '3.7',
     doc: 'Maximum size of pushed client metrics, as received.',
   }),
   'config.providers': list({

@@ -6,6 +6,7 @@ export const shareGroupsConfigs = {
     default: ['simple'],
     nonEmpty: true,
     affects: 'clients',
+    since: '4.1',
     doc: 'The assignor of share groups; exactly one is allowed.',
   }),
   'group.share.max.size': int({
@@ -14,6 +15,7 @@ export const shareGroupsConfigs = {
     max: 1000,
     supported: true,
     affects: 'clients',
+    since: '3.9',
     doc: 'Maximum number of members of a share group.',
   }),
   'group.share.max.share.sessions': int({
@@ -21,6 +23,7 @@ export const shareGroupsConfigs = {
     min: 1,
     supported: true,
     affects: 'clients',
+    since: '4.1',
     doc: 'Maximum number of share sessions on this broker.',
   }),
   'group.share.persister.class.name': string({
@@ -28,6 +31,7 @@ export const shareGroupsConfigs = {
     internal: true,
     supported: true,
     affects: 'clients',
+    since: '4.0',
     doc: 'With NoOpStatePersister or an empty value, the state of share partitions is not stored. Other classes count as the default.',
   }),
   'group.share.initialize.retry.interval.ms': int({
@@ -36,6 +40,7 @@ export const shareGroupsConfigs = {
     internal: true,
     supported: true,
     affects: 'clients',
+    since: '4.2',
     doc: 'Delay before initializing the state of a share partition is retried.',
   }),
   'group.share.delivery.count.limit': int({
@@ -44,6 +49,7 @@ export const shareGroupsConfigs = {
     max: 10,
     supported: true,
     affects: 'clients',
+    since: '3.9',
     doc: 'Maximum number of deliveries of a record, unless the group overrides it.',
   }),
   'group.share.min.delivery.count.limit': int({
@@ -52,6 +58,7 @@ export const shareGroupsConfigs = {
     max: 5,
     supported: true,
     affects: 'clients',
+    since: '4.3',
     doc: 'Minimum delivery limit that a share group can set.',
   }),
   'group.share.max.delivery.count.limit': int({
@@ -60,6 +67,7 @@ export const shareGroupsConfigs = {
     max: 25,
     supported: true,
     affects: 'clients',
+    since: '4.3',
     doc: 'Maximum delivery limit that a share group can set.',
   }),
   'group.share.partition.max.record.locks': int({
@@ -68,6 +76,7 @@ export const shareGroupsConfigs = {
     max: 10000,
     supported: true,
     affects: 'clients',
+    since: '3.9',
     doc: 'Maximum number of records in flight per share partition, unless the group overrides it.',
   }),
   'group.share.min.partition.max.record.locks': int({
@@ -76,6 +85,7 @@ export const shareGroupsConfigs = {
     max: 2000,
     supported: true,
     affects: 'clients',
+    since: '4.3',
     doc: 'Minimum number of records in flight that a share group can set.',
   }),
   'group.share.max.partition.max.record.locks': int({
@@ -84,6 +94,7 @@ export const shareGroupsConfigs = {
     max: 10000,
     supported: true,
     affects: 'clients',
+    since: '4.3',
     doc: 'Maximum number of records in flight that a share group can set.',
   }),
   'group.share.record.lock.duration.ms': int({
@@ -92,6 +103,7 @@ export const shareGroupsConfigs = {
     max: 3600000,
     supported: true,
     affects: 'clients',
+    since: '3.9',
     doc: 'How long an acquired record stays locked for its consumer, unless the group overrides it.',
   }),
   'group.share.min.record.lock.duration.ms': int({
@@ -100,6 +112,7 @@ export const shareGroupsConfigs = {
     max: 30000,
     supported: true,
     affects: 'clients',
+    since: '3.9',
     doc: 'Minimum lock duration that a share group can set.',
   }),
   'group.share.max.record.lock.duration.ms': int({
@@ -108,6 +121,7 @@ export const shareGroupsConfigs = {
     max: 3600000,
     supported: true,
     affects: 'clients',
+    since: '3.9',
     doc: 'Maximum lock duration that a share group can set.',
   }),
   'group.share.session.timeout.ms': int({
@@ -115,6 +129,7 @@ export const shareGroupsConfigs = {
     min: 1,
     supported: true,
     affects: 'clients',
+    since: '3.9',
     doc: 'A share group member that sends no heartbeat for this long is removed, unless the group overrides it.',
   }),
   'group.share.min.session.timeout.ms': int({
@@ -122,6 +137,7 @@ export const shareGroupsConfigs = {
     min: 1,
     supported: true,
     affects: 'clients',
+    since: '3.9',
     doc: 'Minimum session timeout that a share group can set.',
   }),
   'group.share.max.session.timeout.ms': int({
@@ -129,6 +145,7 @@ export const shareGroupsConfigs = {
     min: 1,
     supported: true,
     affects: 'clients',
+    since: '3.9',
     doc: 'Maximum session timeout that a share group can set.',
   }),
   'group.share.heartbeat.interval.ms': int({
@@ -136,6 +153,7 @@ export const shareGroupsConfigs = {
     min: 1,
     supported: true,
     affects: 'clients',
+    since: '3.9',
     doc: 'Heartbeat interval of share group members, unless the group overrides it.',
   }),
   'group.share.min.heartbeat.interval.ms': int({
@@ -143,6 +161,7 @@ export const shareGroupsConfigs = {
     min: 1,
     supported: true,
     affects: 'clients',
+    since: '3.9',
     doc: 'Minimum heartbeat interval that a share group can set.',
   }),
   'group.share.max.heartbeat.interval.ms': int({
@@ -150,6 +169,7 @@ export const shareGroupsConfigs = {
     min: 1,
     supported: true,
     affects: 'clients',
+    since: '3.9',
     doc: 'Maximum heartbeat interval that a share group can set.',
   }),
   'group.share.assignment.interval.ms': int({
@@ -158,6 +178,7 @@ export const shareGroupsConfigs = {
     scope: 'cluster-wide',
     supported: true,
     affects: 'clients',
+    since: '4.3',
     doc: 'Minimum time between two assignments of a share group, unless the group overrides it.',
   }),
   'group.share.min.assignment.interval.ms': int({
@@ -165,6 +186,7 @@ export const shareGroupsConfigs = {
     min: 0,
     supported: true,
     affects: 'clients',
+    since: '4.3',
     doc: 'Minimum assignment interval that a share group can set.',
   }),
   'group.share.max.assignment.interval.ms': int({
@@ -172,6 +194,7 @@ export const shareGroupsConfigs = {
     min: 0,
     supported: true,
     affects: 'clients',
+    since: '4.3',
     doc: 'Maximum assignment interval that a share group can set.',
   }),
   'share.fetch.purgatory.purge.interval.requests': int({
@@ -235,6 +258,7 @@ export const shareGroupsConfigs = {
     min: 1,
     supported: true,
     affects: 'clients',
+    since: '4.0',
     doc: 'Replicas of __share_group_state.',
   }),
   'share.coordinator.state.topic.min.isr': short({
@@ -243,6 +267,7 @@ export const shareGroupsConfigs = {
     min: 1,
     supported: true,
     affects: 'clients',
+    since: '4.0',
     doc: 'min.insync.replicas of __share_group_state.',
   }),
   'share.coordinator.state.topic.segment.bytes': int({
@@ -271,12 +296,14 @@ export const shareGroupsConfigs = {
     scope: 'cluster-wide',
     internal: true,
     affects: 'clients',
+    since: '4.4',
     doc: 'Compute the assignments of share groups on a background thread.',
   }),
   'group.share.dlq.manager.class.name': string({
     default: 'org.apache.kafka.server.share.dlq.DefaultShareGroupDLQManager',
     internal: true,
     affects: 'clients',
+    since: '4.4',
     doc: 'The class that writes to dead-letter topics.',
   }),
   'errors.deadletterqueue.auto.create.topics.enable': boolean({
@@ -284,6 +311,7 @@ export const shareGroupsConfigs = {
     scope: 'cluster-wide',
     supported: true,
     affects: 'clients',
+    since: '4.4',
     doc: 'Create the dead-letter topic of a share group if it does not exist.',
   }),
   'errors.deadletterqueue.topic.name.prefix': string({
@@ -291,6 +319,7 @@ export const shareGroupsConfigs = {
     scope: 'cluster-wide',
     supported: true,
     affects: 'clients',
+    since: '4.4',
     doc: 'The prefix that the names of dead-letter topics must have.',
   }),
 };

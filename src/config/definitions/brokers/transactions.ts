@@ -35,11 +35,13 @@ export const transactionsConfigs = {
     scope: 'cluster-wide',
     supported: true,
     affects: 'clients',
+    since: '3.6',
     doc: 'Check that a partition was added to the transaction before writing its records.',
   }),
   'transaction.two.phase.commit.enable': boolean({
     default: false,
     affects: 'clients',
+    since: '4.1',
     doc: 'Allow an external coordinator to commit and abort transactions (two-phase commit).',
   }),
   'transaction.state.log.num.partitions': int({

@@ -1,6 +1,6 @@
 /** Compares a cluster with the property `cluster` of contents. Only a start applies that property. */
 import { allSucceeded, describeCluster, describeTopics } from '../../../client/index.ts';
-import { brokerConfigs, isSecretConfig, splitList } from '../../../config/index.ts';
+import { definitionOf, isSecretConfig, splitList } from '../../../config/index.ts';
 import { propertiesOf } from '../../../input/index.ts';
 import { clusterOf, releaseText } from '../../../start/settings/index.ts';
 import type { Contents } from '../../target/index.ts';
@@ -57,13 +57,14 @@ export async function driftOf(
   const stated = propertiesOf(file.config ?? {});
   const hasAcls =
     stated.delete('authorizer.class.name') || file.acls === true || all.some(({ acls }) => acls !== undefined);
-  if (hasAcls || isWhole)
-    compare('the authorizer', (await readAcls(client)) === 'disabled' ? 'off' : 'on', hasAcls ? 'on' : 'off');
+  const acls = hasAcls || isWhole ? await readAcls(client) : undefined;
+  if (acls === 'not offered') uncompared.push('the authorizer');
+  else if (acls !== undefined) compare('the authorizer', acls === 'disabled' ? 'off' : 'on', hasAcls ? 'on' : 'off');
   const defaults = new Map([...startDefaults(release, file.brokers), ...SIGN_IN]);
   if (file.signIn !== undefined) defaults.set(MECHANISMS, file.signIn.toUpperCase());
   for (const name of new Set([...stated.keys(), ...(isWhole && isReadable ? rules.keys() : [])])) {
     if (SIGN_IN.has(name) && !hasPasswords) continue;
-    const definition = brokerConfigs.get(name);
+    const definition = definitionOf(name);
     const value = rules.get(name) ?? SIGN_IN.get(name) ?? shown.get(name);
     const wanted = canonical(name, stated.get(name) ?? defaults.get(name)) ?? 'unset';
     // Only the order of assignors has a meaning.

@@ -13,9 +13,13 @@ import {
   brokerConfigs,
   clusterProperties,
   configSource,
+  definitionOf,
   IMITATED_RELEASE,
+  isInRelease,
   mergeProperties,
   parseEndpoint,
+  removedBrokerConfigs,
+  removedTopicConfigs,
   splitList,
   standaloneProperties,
   topicSynonyms,
@@ -24,8 +28,8 @@ import {
 } from '../../../config/index.ts';
 import { METADATA_VERSION } from '../../../metadata/index.ts';
 import { closestRelease, defaultsOf, readImitation } from '../../../server/index.ts';
-import { isDenied } from './rights-differences.ts';
 import type { SignInWay } from '../../../start/settings/index.ts';
+import { reasonOf } from './rights-differences.ts';
 
 export interface RulesSource {
   readonly client: Client;
@@ -46,6 +50,8 @@ export interface ClusterRules {
   readonly rules: Properties;
   /** All configs that the cluster shows. */
   readonly shown: Properties;
+  /** The configs that an operator has set. The brokers hide the values of some. */
+  readonly setNames: ReadonlySet<string>;
 }
 
 const MAX_BROKERS = 3;
@@ -67,7 +73,7 @@ export function startDefaults(as: string | undefined, brokers: number | undefine
 
 /** The value as DescribeConfigs shows it, or without `text` the default. */
 export function canonical(name: string, text: string | undefined): string | undefined {
-  const definition = brokerConfigs.get(name);
+  const definition = definitionOf(name);
   const parsed = text === undefined ? undefined : definition?.parse(text);
   return parsed !== undefined && 'text' in parsed ? parsed.text : (text ?? definition?.defaultValue ?? undefined);
 }
@@ -81,7 +87,7 @@ export async function readRules(source: RulesSource, topics: readonly TopicDescr
   const highest = features.find(({ name }) => name === METADATA_VERSION)?.max;
   const { name: as, isExact } = await closestRelease(await apiVersionsOf(client, nodeId, {}), highest);
   if (!isExact) note(`The cluster's APIs are not those of a release of Apache Kafka. The closest is ${as}.`);
-  const shown = await brokerConfigsOf(source, running, topics);
+  const { shown, setNames } = await brokerConfigsOf(source, running, topics);
   const listener = splitList(shown.get('advertised.listeners') || (shown.get('listeners') ?? ''))
     .map((text) => parseEndpoint(text))
     .find((each) => each?.port === port)?.name;
@@ -115,7 +121,7 @@ export async function readRules(source: RulesSource, topics: readonly TopicDescr
   const hasOtherSignIn = signIn === 'none' && others.some((entry) => !entry.startsWith(`${listener}:`));
   if (hasOtherSignIn)
     note(`Not copied: the listeners ${others.join(', ')}. To copy a way of signing in, connect through its listener.`);
-  return { as, brokers, signIn, hasOtherSignIn, rules, shown };
+  return { as, brokers, signIn, hasOtherSignIn, rules, shown, setNames };
 }
 
 function noticeable(
@@ -128,16 +134,13 @@ function noticeable(
   const hasPreview = (name: string): boolean =>
     Number(as) < ({ consumer: 4, share: 4.1, streams: 4.2 }[/^(?:group\.)?(\w+)/.exec(name)?.[1] ?? ''] ?? 0) &&
     !splitList(valueOf(GROUP_PROTOCOLS) ?? '').some((each) => name.startsWith(`group.${each}.`));
-  for (const { name, supported, affects } of brokerConfigs.values()) {
-    const value = affects === 'clients' && !hasPreview(name) ? valueOf(name) : undefined;
+  for (const definition of [...brokerConfigs.values(), ...removedBrokerConfigs.values()]) {
+    const { name, supported, affects } = definition;
+    const value = affects === 'clients' && isInRelease(definition, as) && !hasPreview(name) ? valueOf(name) : undefined;
     if (value === undefined) continue;
     if (supported && !OF_SOURCE.test(name)) rules.set(name, canonical(name, value) ?? value);
     else if (value !== '' && value !== canonical(name, undefined)) note(`Not copied: ${name}=${value}.`);
   }
-  // Before Kafka 4, this config is the default of both limits.
-  const difference = valueOf('log.message.timestamp.difference.max.ms');
-  for (const name of ['before', 'after'].map((side) => `log.message.timestamp.${side}.max.ms`))
-    if (difference !== undefined && Number(rules.get(name) ?? Infinity) >= 2 ** 63) rules.set(name, difference);
   // It refuses a batch only if a request can be larger than a segment.
   if (
     Number(rules.get('log.segment.bytes')) >=
@@ -168,65 +171,71 @@ function addFeatures(
   }
 }
 
-/** Those of the first broker. Without the right to read them, a topic still shows those that it inherits. */
+const valuesOf = (configs: readonly ConfigEntry[] = []): Map<string, string> =>
+  new Map(configs.flatMap(({ name, value }) => (value === null ? [] : [[name, value] as const])));
+
+/** The rules that clients meet most often. */
+const MAIN_RULES = [
+  'auto.create.topics.enable',
+  'delete.topic.enable',
+  'num.partitions',
+  'message.max.bytes',
+  'min.insync.replicas',
+  'group.max.session.timeout.ms',
+  'transaction.max.timeout.ms',
+];
+
+/** Those of the first broker. A topic shows some of those that a service or a missing right hides. */
 async function brokerConfigsOf(
   { client, note }: RulesSource,
   brokers: readonly { readonly nodeId: number }[],
   topics: readonly TopicDescription[],
-): Promise<Properties> {
-  const known = (configs: readonly ConfigEntry[] = []): [string, string][] =>
-    configs.flatMap(({ name, value }) => (value === null ? [] : [[name, value] as [string, string]]));
+): Promise<Pick<ClusterRules, 'shown' | 'setNames'>> {
   const resources = brokers.map(({ nodeId }) => ({ type: 'broker' as const, name: String(nodeId) }));
   const described = await describeConfigs(client, resources).catch(asValue);
   const error = isKafkaError(described) ? described : described.find((each) => each.error !== undefined)?.error;
-  if (error !== undefined && !isDenied(error)) throw error;
-  if (error === undefined && !isKafkaError(described)) {
-    const [first = new Map<string, string>(), ...others] = described.map(({ configs }) => new Map(known(configs)));
-    const differing = [...first].filter(
-      ([name, value]) =>
-        brokerConfigs.get(name)?.affects === 'clients' && others.some((each) => each.get(name) !== value),
+  const reason =
+    error === undefined ? 'the brokers do not show them' : reasonOf(error, 'DescribeConfigs on the cluster');
+  const [entries = [], ...others] =
+    isKafkaError(described) || error !== undefined ? [] : described.map(({ configs }) => configs);
+  const first = valuesOf(entries);
+  const otherBrokers = others.map(valuesOf);
+  const differing = [...first.keys()].filter(
+    (name) =>
+      definitionOf(name)?.affects === 'clients' && otherBrokers.some((each) => each.get(name) !== first.get(name)),
+  );
+  if (differing.length > 0)
+    note(`The brokers differ in ${differing.join(', ')}. Those of broker ${resources[0]?.name} count.`);
+  const isComplete = MAIN_RULES.every((name) => first.has(name));
+  const shown = isComplete ? first : new Map([...(await inheritedConfigs(client, topics)), ...first]);
+  if (!isComplete)
+    note(
+      `Unknown, because ${reason}: ${[...MAIN_RULES.filter((name) => !shown.has(name)), 'the other limits on groups, requests and connections'].join(', ')}.`,
     );
-    if (differing.length > 0)
-      note(
-        `The brokers differ in ${differing.map(([name]) => name).join(', ')}. Those of broker ${resources[0]?.name} count.`,
-      );
-    const hidden = (described[0]?.configs ?? []).filter(
-      ({ name, value }) => value === null && /^(super\.users|allow\.everyone\.)/.test(name),
-    );
-    if (hidden.length > 0 && first.get('authorizer.class.name'))
-      note(
-        `Unknown: ${hidden.map(({ name }) => name).join(' and ')}, which the brokers set but do not show. Add the value to cluster.config if clients rely on it.`,
-      );
-    const lacking = [
-      'auto.create.topics.enable',
-      'message.max.bytes',
-      'min.insync.replicas',
-      'group.max.session.timeout.ms',
-      'transaction.max.timeout.ms',
-    ].filter((name) => !first.has(name));
-    if (lacking.length > 0) note(`Unknown: ${lacking.join(', ')}, and any other config that the brokers do not show.`);
-    return first;
-  }
-  const ofTopics = await describeConfigs(
+  return {
+    shown,
+    setNames: new Set(entries.filter((each) => each.configSource !== configSource.default).map(({ name }) => name)),
+  };
+}
+
+async function inheritedConfigs(client: Client, topics: readonly TopicDescription[]): Promise<Properties> {
+  const described = await describeConfigs(
     client,
     topics.map(({ name }) => ({ type: 'topic' as const, name })),
+  ).catch(asValue);
+  const entries = (isKafkaError(described) ? [] : described).flatMap(({ configs }) =>
+    configs.filter((each) => each.configSource !== configSource.topic),
   );
   const inherited = new Map(
-    known(
-      ofTopics.flatMap(({ configs }) => configs.filter((each) => each.configSource !== configSource.topic)),
-    ).flatMap(([name, value]) =>
-      [topicSynonyms[name as TopicConfigName] ?? []].flat().map((synonym) => [synonym as string, value] as const),
-    ),
+    [...valuesOf(entries)].flatMap(([name, value]) => {
+      const synonym = removedTopicConfigs.has(name) ? `log.${name}` : topicSynonyms[name as TopicConfigName];
+      return synonym === undefined ? [] : [[synonym as string, value] as const];
+    }),
   );
   // A topic shows these in milliseconds, also if they are the default in hours.
   const { config: defaults } = BrokerConfig.from(standaloneProperties);
   for (const name of ['log.retention.ms', 'log.roll.ms'] as const)
     if (inherited.get(name) === String(defaults.get(name))) inherited.delete(name);
-  note(
-    `Unknown, because this user lacks DescribeConfigs on the cluster: whether topics are created automatically (auto.create.topics.enable) or can be deleted, their default partitions and replicas, ${
-      inherited.size > 0 ? '' : 'the limits on records, their retention, min.insync.replicas, '
-    }and the limits on groups, sessions, transactions, requests and connections.`,
-  );
   return inherited;
 }
 

@@ -15,7 +15,7 @@ import {
   type KafkaError,
 } from '../../../client/index.ts';
 import { aclKey, AclOperation, AclPattern, AclPermission, AclResource, type Acl } from '../../../metadata/index.ts';
-import { ErrorCode } from '../../../wire/index.ts';
+import { ErrorCode, errorName } from '../../../wire/index.ts';
 import { entityText, withCurrentValues } from '../files/quotas.ts';
 import type { Wanted } from '../files/wanted.ts';
 import type { Cluster, Difference } from './difference.ts';
@@ -102,12 +102,28 @@ const DENIED: readonly number[] = [ErrorCode.CLUSTER_AUTHORIZATION_FAILED, Error
 
 export const isDenied = ({ code }: KafkaError): boolean => DENIED.includes(code);
 
+/** Managed services refuse a request that they do not offer with one of these. */
+const NOT_OFFERED: readonly number[] = [
+  ErrorCode.UNSUPPORTED_VERSION,
+  ErrorCode.INVALID_REQUEST,
+  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  ErrorCode.POLICY_VIOLATION,
+];
+
+/** Why a cluster does not tell something. Throws other errors. @param right that which the request needs */
+export function reasonOf(error: KafkaError, right: string): string {
+  if (isDenied(error)) return `this user lacks ${right}`;
+  if (NOT_OFFERED.includes(error.code)) return `the brokers answer ${errorName(error.code)}`;
+  throw error;
+}
+
 /** Only an authorizer denies a request. */
-export async function readAcls(client: Client): Promise<readonly Acl[] | 'disabled' | 'denied'> {
+export async function readAcls(client: Client): Promise<readonly Acl[] | 'disabled' | 'denied' | 'not offered'> {
   const acls = await describeAcls(client).catch(asValue);
   if (!isKafkaError(acls)) return acls;
   if (acls.code === ErrorCode.SECURITY_DISABLED) return 'disabled';
   if (isDenied(acls)) return 'denied';
+  if (NOT_OFFERED.includes(acls.code)) return 'not offered';
   throw acls;
 }
 

@@ -14,7 +14,8 @@ import { exportedSchemas, type SchemaSource } from './schemas.ts';
 import { exportedAcls, exportedQuotas, exportedTopics } from './settings.ts';
 import { editedText, splitAcls, withEarlierSchemas, type EarlierFile } from './earlier-file.ts';
 import { clusterOf } from '../../../start/settings/index.ts';
-import { mergedDocuments, removalsOf, withKeptSettings } from './merging.ts';
+import { HIDDEN_CONFIGS, mergedDocuments, removalsOf, withKeptSettings } from './merging.ts';
+import { authorizerConfigsOf } from './authorizer.ts';
 
 export interface ExportOptions {
   readonly records?: number | undefined;
@@ -53,16 +54,28 @@ export async function exportCluster(source: SchemaSource & RulesSource, options:
     return (document?.value as unknown[][][][])[0]?.[0]?.[0]?.[0];
   };
   const acls = await readAcls(client);
-  if (acls === 'denied')
-    note('Unknown, because this user lacks Describe on the cluster: the ACLs. A start from the file checks no rights.');
+  const areAclsHidden = acls === 'denied' || acls === 'not offered';
+  if (areAclsHidden)
+    note(
+      `Unknown, because ${acls === 'denied' ? 'this user lacks Describe on the cluster' : 'the brokers do not offer DescribeAcls'}: the ACLs. A start from the file checks no rights.`,
+    );
   const { earlier } = options;
   const documents = earlier?.documents ?? [];
   const earlierCluster = clusterOf(documents);
   const rules = options.hasCluster ? await readRules(source, described) : undefined;
-  const cluster = withKeptSettings(earlierCluster, rules && clusterSection(rules, typeof acls !== 'string', note));
+  const cluster = withKeptSettings(
+    earlierCluster,
+    rules &&
+      clusterSection(
+        rules,
+        typeof acls !== 'string',
+        typeof acls === 'string' ? new Map() : await authorizerConfigsOf(source, rules, acls),
+        note,
+      ),
+  );
   const losesConfig = Object.keys(earlierCluster.config ?? {}).some((name) => cluster.config?.[name] === undefined);
   if (
-    (acls === 'denied' && documents.some((each) => each.acls)) ||
+    (areAclsHidden && documents.some((each) => each.acls)) ||
     (rules?.shown.has('auto.create.topics.enable') === false && losesConfig)
   )
     throw new Error(
@@ -72,14 +85,18 @@ export async function exportCluster(source: SchemaSource & RulesSource, options:
   const { kept, others } = earlier === undefined ? { kept: [], others: readAclList } : splitAcls(earlier, readAclList);
   const settings = {
     cluster,
-    topics: await exportedTopics(client, topics, note),
+    topics: await exportedTopics(client, topics, rules?.as, note),
     schemas: await exportedSchemas(source),
     acls: [...kept, ...exportedAcls(others, note)],
     quotas: await exportedQuotas(client, note),
   };
   if (cluster.acls === true && cluster.user === undefined)
     note('Clients of a start are a super user. To meet the ACLs, name your service in cluster.user, or with --user.');
-  else if (cluster.acls !== true && settings.acls.length > 0)
+  else if (
+    cluster.acls !== true &&
+    settings.acls.length > 0 &&
+    !HIDDEN_CONFIGS.some((name) => cluster.config?.[name] !== undefined)
+  )
     note(
       'The ACLs turn on the authorizer of a start, and their users are not exported. Start with --secure to be a super user.',
     );

@@ -4,9 +4,10 @@ import { CLUSTER_FLAGS, type ClusterFlagName } from '../../../start/settings/ind
 import type { ClusterSettings } from '../../target/index.ts';
 import { exactJson, isPlainObject } from '../../../schemas/serde/index.ts';
 import { printable } from '../../../base/index.ts';
+import { ALLOW_EVERYONE, SUPER_USERS } from './authorizer.ts';
 
 /** No broker shows their values. */
-const HIDDEN_CONFIGS = ['super.users', 'allow.everyone.if.no.acl.found'];
+export const HIDDEN_CONFIGS = [SUPER_USERS, ALLOW_EVERYONE];
 
 const only = <T extends object>(all: T | null | undefined, isKept: (name: string) => boolean): Partial<T> =>
   Object.fromEntries(Object.entries(all ?? {}).filter(([name]) => isKept(name))) as Partial<T>;
@@ -19,7 +20,7 @@ export function withKeptSettings(earlier: ClusterSettings, exported: ClusterSett
       : name === 'schemaRegistry' ||
         (Object.hasOwn(CLUSTER_FLAGS, name) && CLUSTER_FLAGS[name as ClusterFlagName].isPlace === true);
   if (exported === undefined) return only(earlier, (name) => name === 'compose' || isKept(name));
-  const config = { ...only(earlier.config, (name) => HIDDEN_CONFIGS.includes(name)), ...exported.config };
+  const config = { ...exported.config, ...only(earlier.config, (name) => HIDDEN_CONFIGS.includes(name)) };
   return {
     ...only(earlier, isKept),
     ...exported,

@@ -22,7 +22,12 @@ export async function exportedSchemas({ note, ...source }: SchemaSource): Promis
     await registry.request('GET', '/subjects');
   } catch (error) {
     const isDenied = error instanceof RegistryRequestError && DENIED.includes(error.status);
-    if (isDenied || source.isRegistryNamed) throw error;
+    if (isDenied)
+      throw new Error(
+        `the schema registry refuses this user: ${messageOf(error)}. Give its account with -X basic.auth.user.info=USER:PASSWORD`,
+        { cause: error },
+      );
+    if (source.isRegistryNamed) throw new Error(`the schema registry: ${messageOf(error)}`, { cause: error });
     note(`No schemas are exported: ${messageOf(error)}`);
     return {};
   }

@@ -1,17 +1,25 @@
 /** Topics, ACLs and quotas in the form of contents. */
 import {
-  allSucceeded,
   asValue,
   compareNames,
   describeConfigs,
   describeQuotas,
   isKafkaError,
   type Client,
+  type ResourceConfigs,
   type TopicDescription,
 } from '../../../client/index.ts';
 import { listed } from '../../../base/index.ts';
 import { THROTTLE_CONFIGS } from '../../admin/index.ts';
-import { configSource, topicConfigs } from '../../../config/index.ts';
+import {
+  BrokerConfig,
+  configSource,
+  IMITATED_RELEASE,
+  removedTopicConfigs,
+  standaloneProperties,
+  topicConfigs,
+  validateTopicConfigs,
+} from '../../../config/index.ts';
 import {
   ACL_WILDCARD,
   AclOperation,
@@ -21,7 +29,7 @@ import {
   type Acl,
 } from '../../../metadata/index.ts';
 import type { AclToCreate, DeclaredTopic, QuotaToSet } from '../../target/index.ts';
-import { aclText, isDenied, nameOf } from '../apply/rights-differences.ts';
+import { aclText, nameOf, reasonOf } from '../apply/rights-differences.ts';
 
 type Note = (text: string) => void;
 
@@ -29,22 +37,28 @@ type Note = (text: string) => void;
 const sorted = <T>(all: readonly T[]): T[] =>
   all.toSorted((one, other) => compareNames(JSON.stringify(one), JSON.stringify(other)));
 
+/** @param release undefined if the file names none */
 export async function exportedTopics(
   client: Client,
   topics: readonly TopicDescription[],
+  release: string | undefined,
   note: Note,
 ): Promise<Exclude<DeclaredTopic, string>[]> {
   const resources = topics.map(({ name }) => ({ type: 'topic' as const, name }));
-  const described = await describeConfigs(client, resources);
-  const denied = described.filter(({ error }) => error !== undefined && isDenied(error));
-  allSucceeded([...new Set(described).difference(new Set(denied))]);
-  if (denied.length > 0)
-    note(
-      `Unknown, because this user lacks DescribeConfigs on them: the configs of ${listed(
-        denied.map(({ name }) => name),
-        10,
-      )}.`,
-    );
+  const result = await describeConfigs(client, resources).catch(asValue);
+  const described: ResourceConfigs[] = isKafkaError(result)
+    ? resources.map((each) => ({ ...each, error: result, configs: [] }))
+    : result;
+  const reasons = Map.groupBy(described, ({ error }) => error && reasonOf(error, 'DescribeConfigs on them'));
+  for (const [reason, hidden] of reasons)
+    if (reason !== undefined)
+      note(
+        `Unknown, because ${reason}: the configs of ${listed(
+          hidden.map(({ name }) => name),
+          10,
+        )}.`,
+      );
+  const { config: broker } = BrokerConfig.from(new Map([...standaloneProperties, [IMITATED_RELEASE, release ?? '']]));
   // They name the replicas of a move.
   const throttles: readonly string[] = Object.values(THROTTLE_CONFIGS.replicas);
   const unknown = new Set<string>();
@@ -55,9 +69,14 @@ export async function exportedTopics(
         note(`Left out: ${config} of ${name}, which a broker without tiered storage refuses.`);
         return [];
       }
-      if (topicConfigs.has(config) && !isSensitive && value !== null) return [[config, value] as const];
-      unknown.add(config);
-      return [];
+      if (!(topicConfigs.has(config) || removedTopicConfigs.has(config)) || isSensitive || value === null) {
+        unknown.add(config);
+        return [];
+      }
+      const [problem] = validateTopicConfigs(new Map([[config, value]]), broker);
+      if (problem !== undefined)
+        note(`Left out, because a start would refuse it: ${config} of ${name}. ${problem.message}`);
+      return problem === undefined ? [[config, value] as const] : [];
     });
     return {
       name,
@@ -106,8 +125,8 @@ export function exportedAcls(acls: readonly Acl[], note: Note): AclToCreate[] {
 
 export async function exportedQuotas(client: Client, note: Note): Promise<QuotaToSet[]> {
   const described = await describeQuotas(client).catch(asValue);
-  if (isKafkaError(described) && !isDenied(described)) throw described;
-  if (isKafkaError(described)) note('Unknown, because this user lacks DescribeConfigs on the cluster: the quotas.');
+  if (isKafkaError(described))
+    note(`Unknown, because ${reasonOf(described, 'DescribeConfigs on the cluster')}: the quotas.`);
   const quotas = (isKafkaError(described) ? [] : described).map(
     ({ entity: { user, 'client-id': clientId, ip }, values }) => ({
       ...(user !== undefined && { user }),

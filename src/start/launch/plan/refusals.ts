@@ -54,7 +54,7 @@ export function refuseForCluster(
         name,
         message: `${say('--brokers')} chooses ${name} for each broker: leave out ${say('--config')} ${name}, or use ${options.mode !== 'server' ? say('--port') : '--port, --host, --metrics-port'} and ${say('--data-dir')}`,
       })),
-    ...REPLICATION_FACTORS.filter((name) => Number(given.get(name)) > count).map((name) => ({
+    ...REPLICATION_FACTORS.filter((name) => Number(given.get(name)) > count && options.strict !== true).map((name) => ({
       name,
       message: `${name} is ${given.get(name)}, and the cluster has ${count} brokers: start it with ${say('--brokers')} ${given.get(name)}`,
     })),

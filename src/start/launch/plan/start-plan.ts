@@ -36,6 +36,7 @@ import { listedNodes, testClusterNodes, testDefaults, withBrokerPorts } from './
 import { withOptionsOfRun } from './test-brokers.ts';
 import { withImpliedOptions, type PlanInput } from './plan-input.ts';
 import type { Contents } from '../../../operations/target/index.ts';
+import { applyUpgrade } from './upgrade.ts';
 
 export interface StartPlan extends Plan {
   /** The console, the control API and the contents are as the flags say. */
@@ -74,7 +75,9 @@ export const completeOptions = <Options extends StartOptions>(given: Options, in
 
 /** Logs the warnings, and changes nothing. Rejects with an error whose message is meant for the user. */
 export async function readStartPlan(given: StartOptions, input: StartInput): Promise<StartPlan> {
-  const plan = await planNodes(completeOptions(given, input), input);
+  const options = completeOptions(given, input);
+  applyUpgrade(options, input.contents ?? [], input.logger);
+  const plan = await planNodes(options, input);
   const { users = {} } = plan.secure?.signIn ?? {};
   if (Object.keys(users).length === 0) return { ...plan, contents: input.contents };
   const { contents = [] } = input;
