@@ -3,7 +3,7 @@ import { clientMetricsConfigs } from '../definitions/client-metrics.ts';
 import type { ConfigDefinition, ConfigProblem, Properties } from '../definitions/definition.ts';
 import { groupConfigs, STREAMS_ASSIGNOR } from '../definitions/groups.ts';
 import { withOlderLimit } from '../definitions/older-limits.ts';
-import { imitatesBeforeKafka4, isOfLaterRelease, removedTopicConfigs } from '../definitions/removed-configs.ts';
+import { imitatesBeforeKafka4, removedTopicConfigs } from '../definitions/removed-configs.ts';
 import { wholeNumber } from '../definitions/text.ts';
 import { topicConfigs } from '../definitions/topics.ts';
 import { configSource, type BrokerConfig } from '../effective/broker-config.ts';
@@ -12,6 +12,7 @@ import { groupBounds, groupTimings } from '../effective/group-bounds.ts';
 import { groupConfig, streamsAssignorNames } from '../effective/group-config.ts';
 import { brokenByListenerChange, STORE_CONFIGS, LISTENER_LIMITS } from './listener-changes.ts';
 import { brokenTopicRules } from './topic-rules.ts';
+import { isOfLaterRelease } from '../effective/topic-config.ts';
 
 /** The reason for refusing a change, with Kafka's error code. */
 export interface AlterationProblem extends ConfigProblem {

@@ -4,11 +4,12 @@ import type { ConfigDefinition, ConfigType, Properties } from '../definitions/de
 import { groupConfigs, groupSynonym, STREAMS_ASSIGNOR } from '../definitions/groups.ts';
 import { withCommas } from '../definitions/text.ts';
 import { withOlderLimit } from '../definitions/older-limits.ts';
-import { imitatesBeforeKafka4, isOfLaterRelease, removedTopicConfigs } from '../definitions/removed-configs.ts';
+import { imitatesBeforeKafka4, removedTopicConfigs } from '../definitions/removed-configs.ts';
 import { topicConfigs, topicSynonyms, type TopicConfigName } from '../definitions/topics.ts';
 import { configSource, type BrokerConfig, type ConfigSource } from '../effective/broker-config.ts';
 import { streamsAssignorNames } from '../effective/group-config.ts';
 import { standaloneProperties } from '../definitions/node-defaults.ts';
+import { isOfLaterRelease } from '../effective/topic-config.ts';
 
 /** The value that one source has for a config or for one of its synonyms. */
 export interface DescribedSynonym {

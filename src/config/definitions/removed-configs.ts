@@ -1,7 +1,6 @@
 /** The configs that Kafka 4 has removed, and that affect clients. They exist while the broker imitates such a release. */
 
-import { boolean, define, isInRelease, long, string, type Properties } from './definition.ts';
-import { topicConfigs } from './topics.ts';
+import { boolean, define, long, string, type Properties } from './definition.ts';
 
 /** The config that names the imitated release. */
 export const IMITATED_RELEASE = 'ottla.as';
@@ -13,12 +12,6 @@ export const imitatesBeforeKafka4 = ({
 }: {
   readonly layers: readonly { readonly properties: Properties }[];
 }): boolean => isBeforeKafka4(layers.at(-1)?.properties.get(IMITATED_RELEASE));
-
-/** Whether the imitated release does not have this topic config yet. */
-export function isOfLaterRelease(name: string, broker: Parameters<typeof imitatesBeforeKafka4>[0]): boolean {
-  const definition = topicConfigs.get(name);
-  return definition !== undefined && !isInRelease(definition, broker.layers.at(-1)?.properties.get(IMITATED_RELEASE));
-}
 
 const DOWN_CONVERSION = 'message.downconversion.enable';
 export const TIMESTAMP_DIFFERENCE = 'message.timestamp.difference.max.ms';

@@ -1,5 +1,5 @@
-import type { ConfigValue, Properties } from '../definitions/definition.ts';
-import { imitatesBeforeKafka4, TIMESTAMP_DIFFERENCE } from '../definitions/removed-configs.ts';
+import { isInRelease, type ConfigValue, type Properties } from '../definitions/definition.ts';
+import { IMITATED_RELEASE, imitatesBeforeKafka4, TIMESTAMP_DIFFERENCE } from '../definitions/removed-configs.ts';
 import { topicConfigs, topicSynonyms, type TopicConfigName, type TopicConfigValues } from '../definitions/topics.ts';
 import type { BrokerConfig } from './broker-config.ts';
 import { resourceValue } from './resource-value.ts';
@@ -26,4 +26,10 @@ export function topicConfig(broker: BrokerConfig, own: Properties): TopicConfig 
     if (Number(values.get(name)) >= 2 ** 63) values.set(name, Number(difference));
   // `topicConfigs` defines both the parser and the type of each name.
   return { get: (name) => values.get(name) as TopicConfigValues[typeof name] };
+}
+
+/** Whether the imitated release does not have this topic config yet. */
+export function isOfLaterRelease(name: string, broker: BrokerConfig): boolean {
+  const definition = topicConfigs.get(name);
+  return definition !== undefined && !isInRelease(definition, broker.layers.at(-1)?.properties.get(IMITATED_RELEASE));
 }
