@@ -13,7 +13,7 @@ import type { MetadataImage } from '../metadata/index.ts';
 import type { Connect } from '../adapters/network/index.ts';
 import type { ObjectStore } from '../adapters/object-store/index.ts';
 import type { Replicas } from '../replication/index.ts';
-import type { ConnectionContext, Interceptor, OwnRequests } from '../server/index.ts';
+import type { ClientWatch, ConnectionContext, Interceptor, OwnRequests } from '../server/index.ts';
 import type { TieredStorage } from '../remote/tiered/index.ts';
 import type { ConsoleAccess } from './console-access.ts';
 import type { CandidateNode } from './controller.ts';
@@ -111,11 +111,12 @@ export interface BrokerControls {
   /** The clock for connections and long polls. `Environment.clock` is the clock for records and deadlines. */
   readonly networkClock: Clock;
   readonly onGroupEvent?: ((event: GroupEvent) => void) | undefined;
+  readonly watch?: ClientWatch | undefined;
   /** The broker skips these ids and adds those that it gives out. The controller's own count goes back with a reset. */
   readonly usedProducerIds?: Set<number> | undefined;
 }
 
-export type BrokerObserver = Pick<BrokerControls, 'interceptor' | 'onGroupEvent'>;
+export type BrokerObserver = Pick<BrokerControls, 'interceptor' | 'onGroupEvent' | 'watch'>;
 
 export interface BrokerExtras {
   /** Listeners of this node's controller for other nodes. By default, there are none. */

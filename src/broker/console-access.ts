@@ -1,12 +1,16 @@
 import type { Clock } from '../base/index.ts';
 import { describeGroupChange, type GroupEvent } from '../groups/index.ts';
+import type { Cluster, MetadataImage } from '../metadata/index.ts';
+import type { WatchedClients } from '../operations/admin/index.ts';
+import type { Replicas } from '../replication/index.ts';
 import {
   ClientWatch,
+  MemoryBudget,
   ownRequests,
+  WATCH_BYTES,
   type Listeners,
   type OwnRequests,
   type Pipeline,
-  type WatchedConnection,
 } from '../server/index.ts';
 import type { BrokerContext } from './context.ts';
 import type { Security } from './security.ts';
@@ -24,10 +28,9 @@ interface GroupChange extends Pick<GroupEvent, 'groupId' | 'generation'> {
 }
 
 /** What a broker knows and no API of Kafka tells. */
-export interface BrokerActivity {
+export interface BrokerActivity extends WatchedClients {
   readonly nodeId: number;
   readonly changes: readonly GroupChange[];
-  readonly connections: readonly WatchedConnection[];
 }
 
 /** What the web console needs from a broker in its process. */
@@ -35,7 +38,7 @@ export interface ConsoleAccess {
   /** Requests as on the listener whose users the HTTP interfaces have. */
   readonly request: OwnRequests;
   readonly security: Security['http'];
-  /** The first call starts the recording of requests and errors, so that it costs nothing without a console. */
+  /** In the foreground, the first call starts the watch of clients, so that it costs nothing without a console. */
   activity(): BrokerActivity;
 }
 
@@ -43,6 +46,7 @@ export interface ConsoleAccess {
 export class Rebalances {
   readonly changes: GroupChange[] = [];
   readonly add: (event: GroupEvent) => void;
+  watch: ClientWatch | undefined;
 
   constructor(clock: Clock, next: ((event: GroupEvent) => void) | undefined) {
     this.add = (event) => {
@@ -50,6 +54,7 @@ export class Rebalances {
       const reason = describeGroupChange(event.reason).slice(0, MAX_REASON_LENGTH);
       if (this.changes.push({ atMs: clock.now(), groupId, from, to, generation, reason }) > MAX_CHANGES)
         this.changes.shift();
+      this.watch?.groupChanged(event);
       next?.(event);
     };
   }
@@ -60,20 +65,32 @@ interface Parts {
   readonly listening: Listeners;
   readonly security: Security;
   readonly rebalances: Rebalances;
+  readonly cluster: Pick<Cluster, 'image'>;
+  readonly replicas: Replicas;
 }
 
-export function consoleAccess(
-  { nodeId, staticConfig, networkClock: clock }: BrokerContext,
-  { pipeline, listening, security, rebalances }: Parts,
-): ConsoleAccess {
-  let watch: ClientWatch | undefined;
+export function watchClients(
+  watch: ClientWatch,
+  { networkClock: clock, current }: BrokerContext,
+  { pipeline, listening, rebalances, cluster, replicas }: Parts,
+): ClientWatch {
+  watch.broker = { clock, config: () => current.value, image: () => cluster.image(), replicas };
+  for (const connection of listening.contexts) watch.opened(connection);
+  return (pipeline.watch = rebalances.watch = watch);
+}
+
+export function consoleAccess(context: BrokerContext, parts: Parts): ConsoleAccess {
+  const { nodeId, staticConfig, networkClock: clock } = context;
+  const { pipeline, security, rebalances, cluster } = parts;
+  const image = (): MetadataImage => cluster.image();
   return {
     request: ownRequests(pipeline, { listener: listenerForHttp(staticConfig), clock, maxBytesAtOnce: 0 }),
     security: (endpoint) => security.http(endpoint),
     activity() {
-      watch ??= new ClientWatch(clock);
-      pipeline.onReply = watch.replied;
-      return { nodeId, changes: rebalances.changes, connections: watch.list(listening.contexts) };
+      const watch =
+        pipeline.watch ?? watchClients(new ClientWatch(new MemoryBudget(WATCH_BYTES, image)), context, parts);
+      const topics = [...image().topics].map(({ name }) => name);
+      return { nodeId, changes: rebalances.changes, clients: watch.list(), topics };
     },
   };
 }

@@ -6,6 +6,7 @@ import { THIS_BROKER } from '../metadata/index.ts';
 import { ownRequests, type RequestMetrics } from '../server/index.ts';
 import type { BrokerExtras } from './broker.ts';
 import { clientRequests, type ClientRequests } from './client-requests.ts';
+import { watchClients } from './console-access.ts';
 import type { BrokerContext } from './context.ts';
 import { openControllerListener } from './controller-listener.ts';
 import { quotaWindows } from './effective-configs.ts';
@@ -59,6 +60,8 @@ export async function serveRequests(
     { staticConfig, clock, random, metrics, interceptor: (controls ?? observer)?.interceptor },
   );
   const { pipeline } = requests;
+  const { watch } = controls ?? observer ?? {};
+  if (watch !== undefined) watchClients(watch, context, { ...loaded, pipeline });
   const betweenBrokers = { listener: readListeners(staticConfig).listeners.interBrokerName, clock: networkClock };
   const local = { nodeId, request: ownRequests(pipeline, betweenBrokers) };
   const access: BrokerAccess = { local, principal: THIS_BROKER, connect };

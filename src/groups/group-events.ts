@@ -53,6 +53,13 @@ export interface GroupEvent {
   readonly reason: GroupChangeReason;
 }
 
+export function removedMembers(reason: GroupChangeReason): readonly string[] {
+  if (reason.kind === 'memberReplaced') return [reason.replacedId];
+  if (reason.kind === 'membersJoined') return reason.missingIds;
+  if (reason.kind === 'membersLeft') return reason.members.map(({ memberId }) => memberId);
+  return reason.kind === 'membersTimedOut' ? reason.memberIds : [];
+}
+
 export function logGroupEvent(logger: Logger, { reason, ...facts }: GroupEvent): void {
   logger.info('group changed', { ...facts, reason: describeGroupChange(reason) });
 }

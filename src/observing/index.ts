@@ -4,7 +4,7 @@ export type { Check, CheckContext, CheckFactory } from './findings/check.ts';
 export { describeFinding, describeFindings, listFindings } from './findings/describing.ts';
 export { findingMethods, Findings, FindingsError, type Archive } from './findings/findings.ts';
 export { junitXml } from './findings/junit.ts';
-export { FINDING_KINDS, withoutAllowed } from './findings/kinds.ts';
+export { FINDING_KINDS, LONG_RUNNING_NOTE, withoutAllowed } from './findings/kinds.ts';
 export { contentOf, mapRecords } from './findings/record-contents.ts';
 export { Report } from './findings/report.ts';
 export { watchFindings } from './findings/run-report.ts';
@@ -13,10 +13,10 @@ export {
   isAborted,
   placeKey,
   placeName,
-  type NamedTopic,
   type Place,
   type StoredRecords,
 } from './traffic/stored-records.ts';
+export type { NamedTopic } from '../server/index.ts';
 export { libraryOf, type Link, type SeenRequest } from './traffic/clients.ts';
 export { Exchange, type TopicNames } from './traffic/exchange.ts';
 export { GroupHistory } from './traffic/group-history.ts';

@@ -1,7 +1,9 @@
 export { AUTHORIZER_LOGGER, authorizationOf } from './authorization.ts';
 export { autoTopics } from './auto-topics.ts';
 export { BufferPool } from './connections/buffer-pool.ts';
-export { ClientWatch, type WatchedConnection } from './client-watch.ts';
+export { ClientWatch, WATCH_BYTES, type RefusalListener } from './watch/client-watch.ts';
+export { MemoryBudget, type RecentMap } from './watch/memory-budget.ts';
+export type { Note, NamedTopic } from './watch/watched-broker.ts';
 export type { ConnectionLimits } from './connections/connection.ts';
 export { ClientTelemetry, loggingReceiver, TELEMETRY_LOG_REPORTER } from './telemetry/client-telemetry.ts';
 export { FetchSessions } from './fetch/fetch-sessions.ts';

@@ -18,6 +18,7 @@ import type { RequestMetrics, RequestTiming } from './request-metrics.ts';
 import { returnsRecords, type RequestQuotas } from './request-quotas.ts';
 import type { ChangeReply, Interceptor } from './interceptor.ts';
 import { noReply, type RequestContext, type Route } from './route.ts';
+import type { ClientWatch } from './watch/client-watch.ts';
 
 const API_VERSIONS = 18;
 
@@ -59,8 +60,7 @@ export class Pipeline {
   readonly #quotas: RequestQuotas | undefined;
   /** Bytes of encoded responses that no socket has accepted yet, over all connections. */
   #outstandingBytes = 0;
-  /** Gets each response before it is encoded. */
-  onReply: ((route: Route, reply: unknown, connection: ConnectionContext) => void) | undefined;
+  watch: ClientWatch | undefined;
 
   /**
    * @param maxReplyBytes limit of one response, for APIs that can return less than requested
@@ -151,7 +151,9 @@ export class Pipeline {
       clientId: header.clientId,
       connection,
       maxReplyBytes: this.isCrowded ? 0 : this.#maxReplyBytes,
+      notes: this.watch && [],
     };
+    this.watch?.requested(route, request, context);
     const quotas = this.#quotas?.concerns(header.apiKey, request, context) === true ? this.#quotas : undefined;
     if (quotas !== undefined && returnsRecords(header.apiKey))
       context = { ...context, maxReplyBytes: Math.min(context.maxReplyBytes, quotas.fetchBytes(context)) };
@@ -187,6 +189,8 @@ export class Pipeline {
     let busyMs = 0;
     const encode = (given: unknown): Reply => this.#encode(ready, busyMs, given);
     const fail = (error: unknown): never => {
+      // A refused write without a response closes its connection.
+      if (context.connection.isRefused) this.watch?.replied(route, request, undefined, context);
       timing?.ended(this.#clock.elapsed());
       throw this.#failed(error, route, context, header);
     };
@@ -213,10 +217,10 @@ export class Pipeline {
       encodeResponseFrame(route.response, header.apiVersion, header.correlationId, given as Input<Message>);
     try {
       let reply: object | undefined;
+      this.watch?.replied(route, request, result === noReply ? undefined : (result as object), context);
       if (result !== noReply) {
         reply = (change === undefined ? result : change(result)) as object;
         timing?.replied(reply);
-        this.onReply?.(route, reply, context.connection);
       }
       if (quotas === undefined) return reply === undefined ? nothing : encode(reply);
       return quotas.answer({ apiKey: header.apiKey, request, context, forWritesMs, busyMs }, reply, encode);

@@ -1,5 +1,6 @@
 /** What a Produce request waits for after its appends: the search for old retries, and the acknowledgement of each batch. */
 import type { Clock, Timer } from '../base/index.ts';
+import type { MetadataImage } from '../metadata/index.ts';
 import type { PartitionLeader } from '../replication/index.ts';
 import type { Appended, AppendRefused } from '../storage/index.ts';
 import { ErrorCode } from '../wire/index.ts';
@@ -103,13 +104,18 @@ function acknowledged({ index, outcome }: Pending, errorCode: number): Partition
 /** Resolves when all batches are written, so that the next request on this connection can read them. */
 export async function withoutAnswer(
   topics: readonly TopicResults[],
-  { connection }: RequestContext,
+  { connection, notes }: RequestContext,
+  image: () => MetadataImage,
 ): Promise<typeof noReply> {
   const check = ({ index, errorCode }: PartitionAnswer): void => {
     if (errorCode === ErrorCode.NONE) return;
     connection.isRefused = true;
     throw new RefusedRequestError(`Produce with acks=0 failed with error ${errorCode} on partition ${index}`);
   };
+  for (const { name, topicId, partitions } of notes === undefined ? [] : topics)
+    for (const answer of partitions)
+      if (!isPending(answer))
+        notes?.push({ errorCode: answer.errorCode, topic: name || image().topics.byId(topicId)?.name });
   const answers = topics.flatMap(({ partitions }) => partitions);
   // Checks synchronous failures before the first await, so that later requests on the connection do not start.
   for (const answer of answers) if (!isPending(answer)) check(answer);

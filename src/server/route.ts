@@ -1,6 +1,7 @@
 import { codec, type Infer, type Input, type Message, type MessagePair, type Reader } from '../wire/index.ts';
 import type { ConnectionContext } from './connections/connection-context.ts';
 import type { Rights } from './rights/rights.ts';
+import type { Note } from './watch/watched-broker.ts';
 
 /** The context of a request: everything except its body. */
 export interface RequestContext {
@@ -11,6 +12,8 @@ export interface RequestContext {
   readonly maxReplyBytes: number;
   /** The rights of the principal. Undefined without an authorizer: every client may then do everything. */
   readonly rights?: Rights;
+  /** Guards and handlers add what the response does not tell, such as the rule of a refusal. Undefined unless clients are watched. */
+  readonly notes?: Note[] | undefined;
 }
 
 /** Returned by a handler that sends no response: Produce with acks=0. */

@@ -1,38 +1,65 @@
 import { Command, Option } from 'commander';
 import { formatAddress } from '../../adapters/http/index.ts';
 import { sendLine } from '../../adapters/network/index.ts';
-import { listFindings, withoutAllowed, type Finding, type FindingKind } from '../../observing/index.ts';
+import { printable, systemClock } from '../../base/index.ts';
+import { clientReports, clientScreen, type ClientReport, type WatchedClients } from '../../operations/admin/index.ts';
+import {
+  listFindings,
+  LONG_RUNNING_NOTE,
+  withoutAllowed,
+  type Finding,
+  type FindingKind,
+} from '../../observing/index.ts';
 import { ownCluster, type DiagnosisEndpoint } from '../../start/project/index.ts';
 import { printError } from '../../start/process/index.ts';
 import { controlAddress, controlEndpoint, controlTokenOption } from '../start/control-options.ts';
 import { allowOption, checkKinds } from '../start/finding-options.ts';
 
 const EXIT_FAILED = 1;
-/** The checks read the records that were written since the last call. */
-const ANSWER_MS = 600_000;
+const ANSWER_MS = 30_000;
+const NO_CLIENTS = 'No application has connected since the broker has started.';
 
+interface ControlApi {
+  readonly url: string;
+  readonly token: string | undefined;
+}
+
+/** Without a group, `explain` is about the clients. */
 interface Question {
+  readonly operation: 'explain' | 'findings';
   readonly group?: string;
   readonly allow?: readonly string[] | undefined;
 }
 
+/** `--json` prints the list, which the history of a group does not have. */
+interface Answer {
+  readonly text: string;
+  readonly clients?: readonly ClientReport[];
+  readonly findings?: readonly Finding[];
+}
+
 /** `ottla explain`: asks the project's detached broker, or a control API. */
 export function explainCommand(): Command {
+  const clients = new Command('clients')
+    .description('show what each client writes and reads, what it was refused, and what it waits for')
+    .option('--json', 'print all clients as JSON')
+    .action((_, command: Command) => print(command, { operation: 'explain' }));
   const group = new Command('group')
     .description('show why a consumer group rebalanced, how long it took, and which member was last')
     .argument('<name>', 'the group id')
-    .action((name: string, _, command: Command) => printText(command, 'explain', { group: name }));
+    .action((name: string, _, command: Command) => print(command, { operation: 'explain', group: name }));
   const findings = new Command('findings')
     .description('show what clients have done that would hurt in production (docs/testing/findings.md)')
     .addOption(allowOption('--allow'))
+    .option('--json', 'print the findings as JSON')
     .action(async ({ allow }: { readonly allow?: readonly string[] }, command: Command) => {
       await checkKinds(command, allow);
-      await printText(command, 'findings', { allow });
+      await print(command, { operation: 'findings', allow });
     });
   const explain = new Command('explain').description(
     "explain what happened in the project's broker, or in one with --control",
   );
-  for (const command of [group, findings])
+  for (const command of [clients, group, findings])
     explain.addCommand(
       command
         .addOption(
@@ -44,14 +71,13 @@ export function explainCommand(): Command {
             .argParser((text) => controlAddress(text.trim().replace(/^http:\/\/|\/$/g, ''))),
         )
         .addOption(controlTokenOption()),
+      { isDefault: command === clients },
     );
   return explain;
 }
 
 /** Rejects with a message for the user. */
-async function controlApi(
-  command: Command,
-): Promise<{ readonly url: string; readonly token: string | undefined } | DiagnosisEndpoint> {
+async function controlApi(command: Command): Promise<ControlApi | DiagnosisEndpoint> {
   const named = controlEndpoint(command);
   if (named !== undefined) return { url: `http://${formatAddress(named)}`, token: named.token };
   const own = await ownCluster(process.cwd(), process.env, '--control');
@@ -65,44 +91,58 @@ async function controlApi(
   );
 }
 
-async function askDetached({ port, token }: DiagnosisEndpoint, { group, allow = [] }: Question): Promise<string> {
-  const response = await sendLine(port, token + JSON.stringify({ group }), ANSWER_MS);
+async function askDetached({ port, token }: DiagnosisEndpoint, question: Question): Promise<Answer> {
+  const response = await sendLine(port, token + JSON.stringify(question), ANSWER_MS);
   if (response === '') throw new Error("the project's broker has closed the connection");
-  const {
-    findings,
-    lines = [],
-    error,
-  } = JSON.parse(response) as { findings?: Finding[]; lines?: string[]; error?: string };
+  const { findings, lines, brokers, error } = JSON.parse(response) as {
+    readonly findings?: Finding[];
+    readonly lines?: string[];
+    readonly brokers?: (WatchedClients | null)[];
+    readonly error?: string;
+  };
   if (error !== undefined) throw new Error(error);
-  if (findings === undefined)
-    return lines.join('\n') || `nothing has happened to group ${group} since the broker has started`;
-  const shown = withoutAllowed(findings, allow as readonly FindingKind[]);
-  return shown.length === 0 ? 'no findings' : listFindings(shown);
+  if (lines !== undefined)
+    return { text: lines.join('\n') || `nothing has happened to group ${question.group} since the broker has started` };
+  if (findings !== undefined) {
+    const shown = withoutAllowed(findings, (question.allow ?? []) as readonly FindingKind[]);
+    return { text: shown.length === 0 ? 'no findings' : listFindings(shown), findings: shown };
+  }
+  if (brokers?.includes(null)) {
+    printError(new Error('a broker does not answer, so what it has seen is missing; see `ottla status`'));
+    process.exitCode = EXIT_FAILED;
+  }
+  const clients = clientReports(brokers?.filter((each) => each !== null) ?? []);
+  return { text: clientScreen(clients, systemClock.now()), clients };
 }
 
-async function printText(command: Command, operation: string, parameters: Question): Promise<void> {
-  let url: string | undefined;
+async function askControl({ url, token }: ControlApi, { operation, ...parameters }: Question): Promise<Answer> {
   try {
-    const api = await controlApi(command);
-    if ('port' in api) return void process.stdout.write(`${await askDetached(api, parameters)}\n`);
-    const { token } = api;
-    url = api.url;
-    const body = JSON.stringify(parameters);
     const response = await fetch(`${url}/${operation}`, {
       method: 'POST',
       headers: { 'content-type': 'application/json', ...(token !== undefined && { authorization: `Bearer ${token}` }) },
-      body,
+      body: JSON.stringify(parameters),
     });
-    const answer = (await response.json()) as { readonly text?: string; readonly error?: string };
-    if (answer.text === undefined)
-      throw new Error(answer.error ?? `the control API responded with status ${response.status}`);
-    process.stdout.write(`${answer.text}\n`);
+    const answer = (await response.json()) as Partial<Answer> & { readonly error?: string };
+    if (answer.text !== undefined) return answer as Answer;
+    throw new Error(answer.error ?? `the control API responded with status ${response.status}`);
   } catch (error) {
     const { message, cause } = error as Error;
     const why = Error.isError(cause)
-      ? `${cause.message}; start the broker with --control ${URL.parse(url ?? '')?.host}`
+      ? `${cause.message}; start the broker with --control ${URL.parse(url)?.host}`
       : message;
-    printError(new Error(url === undefined ? why : `${url}: ${why}`));
+    throw new Error(`${url}: ${why}`, { cause: error });
+  }
+}
+
+async function print(command: Command, question: Question): Promise<void> {
+  try {
+    const api = await controlApi(command);
+    const { text, clients, findings } = await ('port' in api ? askDetached(api, question) : askControl(api, question));
+    const json = command.opts()['json'] === true && printable(JSON.stringify(clients ?? findings));
+    process.stdout.write(`${json || text || NO_CLIENTS}\n`);
+    if (findings !== undefined && 'port' in api) process.stderr.write(`${LONG_RUNNING_NOTE}\n`);
+  } catch (error) {
+    printError(error as Error);
     process.exitCode = EXIT_FAILED;
   }
 }

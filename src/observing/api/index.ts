@@ -4,6 +4,7 @@ export type FindingKind =
   | 'duplicate-write'
   | 'reordered-write'
   | 'lost-write'
+  | 'refused-write'
   | 'skipped-records'
   | 'read-aborted'
   | 'poll-interval-exceeded'
@@ -54,6 +55,8 @@ export interface Finding {
   readonly fix: string;
   /** How often it has happened. Message and evidence describe the first time. */
   readonly count: number;
+  /** When it last happened, in the broker's time, such as `2026-03-01T12:00:00.000Z`. Null for `incomplete`. */
+  readonly at: string | null;
   /** Null for `incomplete`. */
   readonly client: FindingClient | null;
   readonly evidence: FindingEvidence;

@@ -14,7 +14,7 @@ import {
   type TxnOffsetCommitRequest,
 } from '../../wire/messages/index.ts';
 import type { Exchange } from '../traffic/exchange.ts';
-import { BoundedMap } from '../traffic/bounded-map.ts';
+import type { RecentMap } from '../../server/index.ts';
 import type { Outcome } from '../traffic/outcome.ts';
 import type { Check, CheckContext } from './check.ts';
 import type { SeenRequest } from '../traffic/clients.ts';
@@ -22,8 +22,6 @@ import { FIXES } from './fixes.ts';
 import { partitionsProduced } from '../traffic/produced.ts';
 import { contentOf, mapRecords, storedOf } from './record-contents.ts';
 import { dataBatches, placeKey, placeName, type Place } from '../traffic/stored-records.ts';
-
-const MAX_PRODUCERS = 10_000;
 
 interface At extends Place {
   readonly offset: number;
@@ -53,13 +51,11 @@ export class AbortedInput implements Check {
   readonly apis = [InitProducerId, Produce, TxnOffsetCommit, EndTxn, Fetch];
   readonly #context: CheckContext;
   /** Only those with an open transaction, or with aborted input. */
-  readonly #producers: BoundedMap<string, Producer>;
+  readonly #producers: RecentMap<Producer>;
 
   constructor(context: CheckContext) {
     this.#context = context;
-    this.#producers = new BoundedMap(MAX_PRODUCERS, (limit) =>
-      context.report.blind('skipped-records', `only ${limit} transactional ids are kept`),
-    );
+    this.#producers = context.mapFor('skipped-records');
   }
 
   requested(exchange: Exchange, request: SeenRequest): Outcome | undefined {

@@ -1,8 +1,8 @@
 /** `read-aborted`. */
 import type { PartitionLog } from '../../storage/index.ts';
-import { BoundedMap } from '../traffic/bounded-map.ts';
+import type { RecentMap } from '../../server/index.ts';
 import type { SeenRequest } from '../traffic/clients.ts';
-import { MAX_RANGES, MAX_READERS, readerKey, type Delivery } from '../traffic/fetches.ts';
+import { MAX_RANGES, readerKey, type Delivery } from '../traffic/fetches.ts';
 import { OffsetRanges, type OffsetRange } from '../traffic/offset-ranges.ts';
 import { checkLocal, dataBatches, isAborted, placeName, type Place } from '../traffic/stored-records.ts';
 import type { Check, CheckContext } from './check.ts';
@@ -17,19 +17,19 @@ interface Unchecked extends Place {
 
 export class AbortedReads implements Check {
   readonly #context: CheckContext;
-  /** The account reports its own limit, which is the same. */
-  readonly #unchecked = new BoundedMap<string, Unchecked>(MAX_READERS, () => {});
+  readonly #unchecked: RecentMap<Unchecked>;
   /** Without transactions, a log that cannot be read hides nothing. */
   readonly #hasTransactions: (place: Place) => boolean;
 
   constructor(context: CheckContext, hasTransactions: (place: Place) => boolean) {
     this.#context = context;
+    this.#unchecked = context.mapFor('read-aborted');
     this.#hasTransactions = hasTransactions;
   }
 
   /** Whether a consumer without `read_committed` was sent records of a transaction that has no marker yet. */
   get awaitsMarkers(): boolean {
-    return [...this.#unchecked.values()].some((reader) => {
+    return this.#unchecked.values().some((reader) => {
       const end = reader.sent.ranges.at(-1)?.[1];
       if (end === undefined || !this.#hasTransactions(reader)) return false;
       return end > (this.#context.stored.logOf(reader)?.lastStableOffset ?? Infinity);
@@ -48,7 +48,7 @@ export class AbortedReads implements Check {
 
   inspect(): void {
     const { stored, report } = this.#context;
-    for (const [key, reader] of this.#unchecked) {
+    for (const [key, reader] of this.#unchecked.entries()) {
       const { topic, partition, sent, request } = reader;
       const log = stored.readableLogOf(reader);
       if (log === undefined) continue;

@@ -3,7 +3,6 @@ import type { Topic } from '../../metadata/index.ts';
 import { CreateTopics, ShareFetch } from '../../wire/messages/index.ts';
 import { isMisspelt } from '../traffic/wrong-topic.ts';
 import type { Exchange } from '../traffic/exchange.ts';
-import { BoundedMap } from '../traffic/bounded-map.ts';
 import type { Check, CheckContext } from './check.ts';
 import type { SeenRequest } from '../traffic/clients.ts';
 import { FIXES } from './fixes.ts';
@@ -17,7 +16,7 @@ export class AutomaticTopics implements Check {
   readonly #context: CheckContext;
   readonly #readTopicIds: () => ReadonlySet<string>;
   /** The request that has created each topic, by topic id. */
-  readonly #created: BoundedMap<string, SeenRequest>;
+  readonly #created = new Map<string, SeenRequest>();
   #hasOverflowed = false;
   /** The topics that share consumers have fetched. */
   readonly #sharedIds = new Set<string>();
@@ -26,7 +25,6 @@ export class AutomaticTopics implements Check {
   constructor(context: CheckContext, readTopicIds: () => ReadonlySet<string>) {
     this.#context = context;
     this.#readTopicIds = readTopicIds;
-    this.#created = new BoundedMap(MAX_TOPICS, () => (this.#hasOverflowed = true));
   }
 
   requested(exchange: Exchange): undefined {
@@ -40,7 +38,8 @@ export class AutomaticTopics implements Check {
 
   createdAutomatically(name: string, request: SeenRequest): void {
     const topic = this.#context.stored.topicOf({ name });
-    if (topic !== undefined) this.#created.ensure(topic.id, () => request);
+    if (this.#created.size >= MAX_TOPICS) this.#hasOverflowed = true;
+    else if (topic !== undefined) this.#created.getOrInsert(topic.id, request);
   }
 
   standing(report: Report): void {

@@ -16,6 +16,7 @@ const finding = (id: string, topic?: string, kind: FindingKind = 'unsafe-acks'):
   message: `It writes to ${topic}.`,
   fix: 'Set acks=all.',
   count: 2,
+  at: null,
   client: { id, library: '' },
   evidence: { ...(topic !== undefined && { topic }), offsets: [], requests: [] },
 });

@@ -1,3 +1,5 @@
+import type { MemoryBudget, RecentMap } from '../../server/index.ts';
+import type { FindingKind } from '../api/index.ts';
 import type { Account, AccountListener } from '../traffic/account.ts';
 import type { Outcome } from '../traffic/outcome.ts';
 import type { Exchange } from '../traffic/exchange.ts';
@@ -9,6 +11,10 @@ export interface CheckContext {
   readonly report: Report;
   readonly stored: StoredRecords;
   readonly account: Account;
+  /** The checks of a long-running broker keep all that they remember here. */
+  readonly budget: MemoryBudget;
+  /** A map of the budget whose values keep a request. If a test broker drops one, findings of this kind can be missing. */
+  readonly mapFor: <Value>(kind: FindingKind, topicOf?: (value: Value) => string) => RecentMap<Value>;
 }
 
 /** Watches the traffic for some kinds of findings. It changes nothing, and keeps no bytes of an answered request. */

@@ -26,7 +26,7 @@ const STALL_MS = 250;
 const POLL_TIMEOUT = /poll timeout has expired/;
 
 /** What else can keep a member from its coordinator. */
-type Surroundings = Pick<ObservedBrokers, 'isCalmSince' | 'hasAdvancedSince'>;
+type Surroundings = Pick<ObservedBrokers, 'now' | 'isCalmSince' | 'hasAdvancedSince'>;
 
 export class Departures implements Check {
   readonly apis = MEMBER_APIS;
@@ -132,6 +132,7 @@ export class Departures implements Check {
         fix: FIXES.leave,
         group: groupId,
         requests: [last],
+        atMs: this.#surroundings.now(),
       });
     if (link.context.isClosed || this.#surroundings.hasAdvancedSince(sinceMs)) return;
     const what = isOfSession
@@ -140,7 +141,7 @@ export class Departures implements Check {
     const message = `was removed from the group ${group}, because it ${what}. It was connected, so its processing may take too long`;
     this.inspect();
     this.#removals.set(memberKey(groupId, memberId), {
-      finding: slowMember(member, 'warning', message),
+      finding: { ...slowMember(member, 'warning', message), atMs: this.#surroundings.now() },
       atMs: nowMs,
       isOfSession,
     });

@@ -30,6 +30,7 @@ export function listFindings(findings: readonly TestFinding[], maxNamed = MAX_NA
 const FIRST_KINDS: readonly FindingKind[] = [
   'fails-on-kafka',
   'lost-write',
+  'refused-write',
   'skipped-records',
   'duplicate-write',
   'reordered-write',
@@ -71,14 +72,14 @@ function countsOf(ofKind: readonly Mistake[]): string {
 const nameOf = (client: Finding['client']): string => (client?.id ? JSON.stringify(client.id) : 'without an id');
 
 export function describeFinding(finding: TestFinding & Partial<Mistake>, maxNamed = MAX_NAMED): string {
-  const { kind, severity, message, fix, count, client, evidence, test, tests = [test ?? []].flat() } = finding;
+  const { kind, severity, message, fix, count, at, client, evidence, test, tests = [test ?? []].flat() } = finding;
   const library = client?.library ? ` (${client.library})` : '';
   const who = client === null ? '' : `, client ${nameOf(client)}${library}`;
   const requests = evidence.requests.map(
     ({ at, api, version, nodeId, connection }) =>
       `Request: ${at} ${api} v${version}, connection ${connection} of broker ${nodeId}`,
   );
-  const head = `${severity} ${kind}${who}${count > 1 ? `, ${count} times` : ''}`;
+  const head = `${severity} ${kind}${who}${count > 1 ? `, ${count} times` : ''}${at ? `, ${count > 1 ? 'last ' : ''}at ${at}` : ''}`;
   const ofTests = tests.slice(0, maxNamed).map((name) => `Test: ${name}`);
   if (tests.length > maxNamed) ofTests.push(`And ${counted(tests.length - maxNamed, 'other test')}`);
   const names = (['topics', 'groups', 'clients'] as const).flatMap((plural) => {

@@ -1,5 +1,7 @@
 /** Finds what the clients of a test do that would hurt in production (docs/testing/findings.md). */
 import { holdProcess } from '../../base/index.ts';
+import type { BrokerActivity } from '../../broker/index.ts';
+import type { MemoryBudget } from '../../server/index.ts';
 import type { PartitionOffset } from '../../client/index.ts';
 import type { Finding, FindingKind, FindingMethods } from '../api/index.ts';
 import type { ObservedBrokers } from '../traffic/observed-brokers.ts';
@@ -23,18 +25,28 @@ export interface Archive {
 export class Findings {
   readonly #brokers: ObservedBrokers;
   readonly #extra: CheckFactory | undefined;
+  readonly #budget: MemoryBudget | undefined;
   readonly #oldEnds = new Map<string, number>();
   #observation: Observation | undefined;
   #archive: Archive | undefined;
   #reporter: RunReporter | undefined;
 
-  constructor(brokers: ObservedBrokers, extra: CheckFactory | undefined) {
+  /** @param budget only for long-running brokers */
+  constructor(brokers: ObservedBrokers, extra: CheckFactory | undefined, budget: MemoryBudget | undefined) {
+    this.#budget = budget;
     this.#extra = extra;
     this.#brokers = brokers;
   }
 
   get observation(): Observation {
-    return (this.#observation ??= new Observation(this.#brokers, this.#oldEnds, this.#extra));
+    return (this.#observation ??= new Observation(
+      this.#brokers,
+      this.#budget ?? { oldEnds: this.#oldEnds, extra: this.#extra },
+    ));
+  }
+
+  activity(): BrokerActivity[] {
+    return this.#brokers.activity();
   }
 
   /** The records of a data folder or a snapshot, which end at these offsets, are not those of the test. */

@@ -34,6 +34,10 @@ export const FIXES = {
     sarama: 'Read Errors(), send a failed record again, and raise Producer.Retry.Max.',
     other: 'Check the result of each send, and send a failed record again.',
   },
+  refusal: {
+    other:
+      'Change the record, or the config, topic or ACL that refuses it. Check the result of each send before the input is committed.',
+  },
   sequences: {
     kafkajs: 'Await each send() before the next one, and create a new producer after one has rejected.',
     other: 'The library has used a sequence number twice. Upgrade it, and create a new producer after a failed send.',

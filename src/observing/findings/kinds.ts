@@ -7,6 +7,7 @@ export const FINDING_KINDS: readonly FindingKind[] = [
   'duplicate-write',
   'reordered-write',
   'lost-write',
+  'refused-write',
   'skipped-records',
   'read-aborted',
   'poll-interval-exceeded',
@@ -20,6 +21,10 @@ export const FINDING_KINDS: readonly FindingKind[] = [
   'fails-on-kafka',
   'incomplete',
 ];
+
+export const LONG_RUNNING_NOTE =
+  'A broker that keeps its data checks only refused-write, unsafe-acks, connection-churn, poll-interval-exceeded, left-without-leaving ' +
+  'and needs-older-kafka. `ottla run` checks all kinds.';
 
 /** To allow a kind also allows that its check is incomplete. */
 export const withoutAllowed = (findings: readonly Finding[], allow: readonly FindingKind[]): Finding[] =>

@@ -7,7 +7,7 @@ import { ErrorCode, errorName, isRetriable } from '../../wire/index.ts';
 import { Produce, type ProduceRequest } from '../../wire/messages/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
 import type { Exchange } from '../traffic/exchange.ts';
-import { BoundedMap } from '../traffic/bounded-map.ts';
+import type { RecentMap } from '../../server/index.ts';
 import type { Outcome } from '../traffic/outcome.ts';
 import type { Check, CheckContext } from './check.ts';
 import type { SeenRequest } from '../traffic/clients.ts';
@@ -16,9 +16,6 @@ import { partitionsProduced } from '../traffic/produced.ts';
 import { contentOf, mapRecords, storedOf } from './record-contents.ts';
 import type { Observed, Report } from './report.ts';
 import { dataBatches, placeKey, placeName, type Place } from '../traffic/stored-records.ts';
-
-const MAX_OPEN_RECORDS = 1_000_000;
-const MAX_WRITERS = 100_000;
 
 interface OpenBatch extends Place {
   readonly request: SeenRequest;
@@ -32,17 +29,16 @@ export class LostWrites implements Check {
   readonly apis = [Produce];
   readonly #context: CheckContext;
   /** By the content of each record. */
-  readonly #open: BoundedMap<string, OpenBatch>;
+  readonly #open: RecentMap<OpenBatch>;
   /** The highest base offset by producer id and partition. A response that is not above it acknowledges a duplicate. */
-  readonly #lastOffsets = new BoundedMap<string, number>(MAX_WRITERS, () => this.#lastOffsets.clear());
+  readonly #lastOffsets: RecentMap<number>;
   /** The `order` of the last stored request of each client. */
   readonly #lastStored = new WeakMap<SeenRequest['client'], number>();
 
   constructor(context: CheckContext) {
     this.#context = context;
-    this.#open = new BoundedMap(MAX_OPEN_RECORDS, (limit) =>
-      context.report.blind('lost-write', `more than ${limit} refused records had no retry`),
-    );
+    this.#lastOffsets = context.budget.map();
+    this.#open = context.mapFor('lost-write');
   }
 
   requested(exchange: Exchange, request: SeenRequest): Outcome | undefined {
@@ -58,7 +54,7 @@ export class LostWrites implements Check {
 
   /** Whether the end of a client would make a refused record lost. */
   get awaitsClose(): boolean {
-    return [...this.#open.values()].some((batch) => this.#isPassed(batch) && batch.request.client.isConnected);
+    return this.#open.values().some((batch) => this.#isPassed(batch) && batch.request.client.isConnected);
   }
 
   standing(report: Report): void {
@@ -120,7 +116,7 @@ export class LostWrites implements Check {
   }
 
   *#findings(isSelected: (batch: OpenBatch) => boolean): Generator<Observed> {
-    const final = [...this.#open].filter(([, batch]) => isSelected(batch) && this.#isFinal(batch));
+    const final = this.#open.entries().filter(([, batch]) => isSelected(batch) && this.#isFinal(batch));
     for (const entries of Map.groupBy(final, ([, batch]) => placeKey(batch)).values()) {
       const [[, first]] = entries as [[string, OpenBatch]];
       const found = storedOf(this.#context.stored, first, new Set(entries.map(([content]) => content)));

@@ -1,6 +1,6 @@
 /** One mistake of one client causes a finding for each topic, group and test. Reports and baselines count it once. */
 import { stableName } from '../traffic/varying-names.ts';
-import type { TestFinding } from './report.ts';
+import { laterOf, type TestFinding } from './report.ts';
 
 /** The first finding of a mistake, with the count of all. */
 export interface Mistake extends TestFinding {
@@ -33,6 +33,7 @@ export function mistakesOf(findings: readonly TestFinding[]): Mistake[] {
     return {
       ...(all[0] as TestFinding),
       count: all.reduce((sum, { count }) => sum + count, 0),
+      at: all.map(({ at }) => at).reduce(laterOf),
       clients: distinct(({ client }) => client?.id),
       topics: distinct(({ evidence }) => evidence.topic),
       groups: distinct(({ evidence }) => evidence.group),

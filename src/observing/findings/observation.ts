@@ -1,23 +1,27 @@
-/** The checks of one state of the brokers, from a start or a reset to the next reset. */
+/**
+ * The checks of one state of the brokers, from a start or a reset to the next reset. A long-running broker has only the checks that
+ * read no log, keep all their state in its budget, and need nothing from other brokers.
+ */
 import { sleep, systemClock, within } from '../../base/index.ts';
 import type { GroupEvent } from '../../groups/index.ts';
-import type { BegunRequest, RunRequest } from '../../server/index.ts';
+import { MemoryBudget, type BegunRequest, type RefusalListener, type RunRequest } from '../../server/index.ts';
 import { DeleteRecords, DeleteTopics } from '../../wire/messages/index.ts';
 import type { ObservedBrokers } from '../traffic/observed-brokers.ts';
-import type { Finding } from '../api/index.ts';
+import type { Finding, FindingKind } from '../api/index.ts';
 import { Account, type AccountListener } from '../traffic/account.ts';
 import type { Exchange } from '../traffic/exchange.ts';
 import { AbortedInput } from './aborted-input.ts';
 import { AbortedReads } from './aborted-reads.ts';
 import { AutomaticTopics } from './automatic-topics.ts';
 import type { Outcome } from '../traffic/outcome.ts';
-import type { Check, CheckFactory } from './check.ts';
-import { Clients, type Link, type SeenRequest } from '../traffic/clients.ts';
+import type { Check, CheckContext, CheckFactory } from './check.ts';
+import { Clients, REQUEST_BYTES, type Link, type SeenRequest } from '../traffic/clients.ts';
 import { Encodings } from './encodings.ts';
 import { LostWrites } from './lost-writes.ts';
 import { Departures, KINDS_OF_MEMBERS } from './departures.ts';
 import { checkVersion } from './old-versions.ts';
 import { Producers } from './producers.ts';
+import { RefusedWrites } from './refused-writes.ts';
 import { Report } from './report.ts';
 import { Retries } from './retries.ts';
 import { Skips } from './skips.ts';
@@ -33,78 +37,86 @@ const LEADERS_MS = 3_000;
 /** A client's `disconnect` can return before the broker sees its connections close. */
 const CLOSE_MS = 250;
 const RECHECK_MS = 5;
+const TEST_BYTES = 512 * 1024 * 1024;
 
 /** The kinds of findings that need each part of the account. */
 const DEPENDENT_KINDS = { members: KINDS_OF_MEMBERS, fetches: ['read-aborted'], offsets: ['skipped-records'] } as const;
 
-/** `one broker` of a cluster has only the checks that need nothing from the others. */
-type Scope = 'all' | 'one broker';
+interface TestOptions {
+  /** The log end offsets before the test, by `placeKey`. */
+  readonly oldEnds: ReadonlyMap<string, number>;
+  readonly extra: CheckFactory | undefined;
+}
+
+/** The checks that only test brokers have. */
+function testChecks(context: CheckContext, brokers: ObservedBrokers, { oldEnds, extra }: TestOptions) {
+  const transactions = new Transactions(context, () => brokers.now());
+  const reads = new AbortedReads(context, (place) => transactions.hasRecords(place));
+  const writes = new Writes(context, new Encodings(brokers, context));
+  const lostWrites = new LostWrites(context);
+  const unknownTopics = new UnknownTopics(context);
+  const readTopicIds = () =>
+    new Set([...context.account.fetches.topics().map(({ id }) => id), ...brokers.readTopicIds()]);
+  const ofUnreadRecords: Check[] = [new Skips(context, oldEnds), new AutomaticTopics(context, readTopicIds)];
+  const ofWrites = [writes, new Retries(context), lostWrites, new AbortedInput(context), transactions];
+  const all: Check[] = [...ofWrites, reads, ...ofUnreadRecords, unknownTopics, ...(extra ? [extra(context)] : [])];
+  return { all, reads, writes, lostWrites, unknownTopics, ofUnreadRecords };
+}
 
 export class Observation {
   readonly account: Account;
   /** Called after the first proven finding of each kind. */
   onNewKind: (() => void) | undefined;
   readonly #brokers: ObservedBrokers;
-  readonly #report = new Report(() => this.onNewKind?.());
+  readonly #report: Report;
   readonly #stored: StoredRecords;
-  readonly #clients = new Clients((link) => this.#closed(link));
-  readonly #writes: Writes;
-  readonly #lostWrites: LostWrites;
+  readonly #clients: Clients;
   readonly #departures: Departures;
-  readonly #reads: AbortedReads;
-  readonly #unknownTopics: UnknownTopics;
+  readonly #refusedWrites: RefusedWrites;
+  /** Undefined in a long-running broker. */
+  readonly #test: ReturnType<typeof testChecks> | undefined;
   readonly #checks: readonly Check[];
-  readonly #ofUnreadRecords: readonly Check[];
   readonly #checksByApi = new Map<number, Check[]>();
   #order = 0;
 
-  /** @param oldEnds the log end offsets before the test, by `placeKey` */
-  constructor(
-    brokers: ObservedBrokers,
-    oldEnds: ReadonlyMap<string, number>,
-    extra: CheckFactory | undefined,
-    scope: Scope = 'all',
-  ) {
+  /** @param scope the budget of a long-running broker, or the options of a test */
+  constructor(brokers: ObservedBrokers, scope: MemoryBudget | TestOptions) {
+    const isTest = !(scope instanceof MemoryBudget);
+    const budget = isTest ? new MemoryBudget(TEST_BYTES) : scope;
+    const report = new Report(() => this.onNewKind?.(), isTest ? undefined : budget);
+    const onDropped = (kinds: readonly FindingKind[]): void => {
+      for (const kind of isTest ? kinds : []) report.blind(kind, `the checks need more than ${TEST_BYTES >> 20} MiB`);
+    };
     const stored = new StoredRecords(brokers);
-    const account = (this.account = new Account(stored, this.#listener()));
-    const context = { report: this.#report, stored, account };
-    const transactions = new Transactions(context, () => brokers.now());
-    const reads = new AbortedReads(context, (place) => transactions.hasRecords(place));
+    const account = (this.account = new Account(stored, budget, this.#listener(onDropped)));
+    const mapFor: CheckContext['mapFor'] = (kind, topicOf) =>
+      budget.map(
+        (value) => ({ topic: topicOf?.(value), bytes: REQUEST_BYTES }),
+        () => onDropped([kind]),
+      );
+    const context = { report, stored, account, budget, mapFor };
     this.#brokers = brokers;
+    this.#report = report;
     this.#stored = stored;
-    this.#writes = new Writes(context, new Encodings(brokers, context));
-    this.#lostWrites = new LostWrites(context);
+    this.#clients = new Clients(budget, (link) => this.#closed(link));
     this.#departures = new Departures(context, brokers);
-    this.#reads = reads;
-    this.#unknownTopics = new UnknownTopics(context);
-    this.#ofUnreadRecords = [
-      new Skips(context, oldEnds),
-      new AutomaticTopics(
-        context,
-        () => new Set([...account.fetches.topics().map(({ id }) => id), ...brokers.readTopicIds()]),
-      ),
-    ];
-    const producers = new Producers(context);
-    this.#checks =
-      scope === 'one broker'
-        ? [producers, this.#departures]
-        : [
-            this.#writes,
-            new Retries(context),
-            this.#lostWrites,
-            new AbortedInput(context),
-            producers,
-            transactions,
-            reads,
-            this.#departures,
-            ...this.#ofUnreadRecords,
-            this.#unknownTopics,
-            ...(extra === undefined ? [] : [extra(context)]),
-          ];
+    this.#refusedWrites = new RefusedWrites(context);
+    this.#test = isTest ? testChecks(context, brokers, scope) : undefined;
+    this.#checks = [...(this.#test?.all ?? []), new Producers(context), this.#refusedWrites, this.#departures];
     for (const check of this.#checks)
-      for (const { request } of check.apis ?? [])
-        this.#checksByApi.set(request.apiKey, [...(this.#checksByApi.get(request.apiKey) ?? []), check]);
+      for (const { request } of check.apis ?? []) this.#checksByApi.getOrInsert(request.apiKey, []).push(check);
   }
+
+  /** Whether a check needs the requests of this API. */
+  checks(apiKey: number): boolean {
+    return this.#checksByApi.has(apiKey);
+  }
+
+  /** For the `ClientWatch` of each broker. */
+  readonly refused: RefusalListener = (cause, api, { connection, version }) => {
+    const link = this.#clients.knownLink(connection);
+    if (link !== undefined) this.#refusedWrites.refused(cause, this.#requestOf(link, api, version));
+  };
 
   /**
    * Shows a request and its outcome to the checks.
@@ -117,15 +129,7 @@ export class Observation {
     applyFaults: (run: RunRequest) => BegunRequest,
   ): BegunRequest {
     const link = this.#clients.linkOf(exchange, nodeId);
-    const request: SeenRequest = {
-      api: exchange.api.name,
-      version: exchange.sentVersion,
-      client: link.client,
-      link,
-      order: ++this.#order,
-      arrivedMs: systemClock.elapsed(),
-      atMs: this.#brokers.now(),
-    };
+    const request = this.#requestOf(link, exchange.api.name, exchange.sentVersion);
     link.client.noteLookup(exchange);
     const outcomes = this.#requested(exchange, request);
     // Stays false if a fault holds, changes or answers the request.
@@ -159,7 +163,7 @@ export class Observation {
 
   /** Checks the records that are in the logs now. Call it before retention or compaction can delete some. */
   async inspect(): Promise<void> {
-    await this.#writes.scan();
+    await this.#test?.writes.scan();
     for (const check of this.#checks) check.inspect?.();
   }
 
@@ -169,7 +173,7 @@ export class Observation {
     if (!(await this.#awaitMarkers())) standing.blind('read-aborted', 'a transaction is still being ended');
     while (systemClock.elapsed() <= decidedMs) await sleep(systemClock, RECHECK_MS);
     const closedMs = systemClock.elapsed() + CLOSE_MS;
-    while (this.#lostWrites.awaitsClose && systemClock.elapsed() < closedMs) await sleep(systemClock, RECHECK_MS);
+    while (this.#test?.lostWrites.awaitsClose && systemClock.elapsed() < closedMs) await sleep(systemClock, RECHECK_MS);
     await this.#awaitLeaders();
     await this.inspect();
     return this.#withStanding(standing);
@@ -181,7 +185,7 @@ export class Observation {
 
   /** Like `findings`, for a process that cannot wait. With a registry it reads no records, because their schemas can come later. */
   findingsNow(): Finding[] {
-    if (!this.hasRegistry) this.#writes.scanNow(new Set(this.#stored.topics().map(({ id }) => id)));
+    if (!this.hasRegistry) this.#test?.writes.scanNow(new Set(this.#stored.topics().map(({ id }) => id)));
     for (const check of this.#checks) check.inspect?.();
     return this.#withStanding(new Report());
   }
@@ -193,7 +197,7 @@ export class Observation {
 
   /** What is a finding only with a setting of the client that no request shows. */
   doubts(): Finding[] {
-    return this.#unknownTopics.doubts.findings;
+    return this.#test?.unknownTopics.doubts.findings ?? [];
   }
 
   /** Whether the test has made a node, a disk or the network fail. */
@@ -203,7 +207,7 @@ export class Observation {
 
   #withStanding(standing: Report): Finding[] {
     for (const check of this.#checks) check.standing?.(standing);
-    const all = new Report();
+    const all = new Report(undefined, this.#test ? undefined : new MemoryBudget(Infinity));
     for (const finding of [...this.#report.findings, ...standing.findings]) all.merge(finding);
     return all.findings;
   }
@@ -211,7 +215,7 @@ export class Observation {
   /** The findings that tell why records have not reached their consumer: a start at the end, or a misspelt topic. It does not wait. */
   unreadRecords(): Finding[] {
     const report = new Report();
-    for (const check of this.#ofUnreadRecords) check.standing?.(report);
+    for (const check of this.#test?.ofUnreadRecords ?? []) check.standing?.(report);
     return report.findings.filter(({ kind }) => kind !== 'incomplete');
   }
 
@@ -231,7 +235,7 @@ export class Observation {
   async #awaitMarkers(): Promise<boolean> {
     const untilMs = systemClock.elapsed() + MARKERS_MS;
     let ending: readonly string[] | undefined;
-    while (this.#reads.awaitsMarkers && ending?.length !== 0) {
+    while (this.#test?.reads.awaitsMarkers && ending?.length !== 0) {
       const leftMs = untilMs - systemClock.elapsed();
       if (leftMs <= 0) return false;
       const listing = this.#brokers.endingTransactions().catch(() => undefined);
@@ -240,6 +244,19 @@ export class Observation {
       await sleep(systemClock, RECHECK_MS);
     }
     return true;
+  }
+
+  #requestOf(link: Link, api: string, version: number): SeenRequest {
+    const { client } = link;
+    return {
+      api,
+      version,
+      client,
+      link,
+      order: ++this.#order,
+      arrivedMs: systemClock.elapsed(),
+      atMs: this.#brokers.now(),
+    };
   }
 
   #requested(exchange: Exchange, request: SeenRequest): Outcome[] {
@@ -254,7 +271,7 @@ export class Observation {
     return outcomes;
   }
 
-  #listener(): AccountListener {
+  #listener(onDropped: (kinds: readonly FindingKind[]) => void): AccountListener {
     const tell = (event: (check: Check) => void): void => this.#checks.forEach(event);
     return {
       delivered: (delivery) => tell((check) => check.delivered?.(delivery)),
@@ -262,20 +279,19 @@ export class Observation {
       committed: (commit) => tell((check) => check.committed?.(commit)),
       beganAtEnd: (start) => tell((check) => check.beganAtEnd?.(start)),
       createdAutomatically: (...event) => tell((check) => check.createdAutomatically?.(...event)),
-      overflowed: (part, reason) => {
-        for (const kind of DEPENDENT_KINDS[part]) this.#report.blind(kind, reason);
-      },
+      overflowed: (part) => onDropped(DEPENDENT_KINDS[part]),
     };
   }
 
   #beforeDeletion(exchange: Exchange): void {
+    if (this.#test === undefined) return;
     const deletion = exchange.bodyOf(DeleteTopics.request);
     const named =
       exchange.bodyOf(DeleteRecords.request)?.topics ??
       (deletion && [...deletion.topics, ...deletion.topicNames.map((name) => ({ name }))]);
     if (named === undefined) return;
     const topicIds = new Set(named.flatMap((each) => this.#stored.topicOf(each)?.id ?? []));
-    this.#writes.scanNow(topicIds);
+    this.#test.writes.scanNow(topicIds);
     for (const check of this.#checks) check.inspect?.();
     if (deletion !== undefined) for (const check of this.#checks) check.beforeDeletion?.(topicIds);
   }

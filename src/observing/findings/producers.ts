@@ -1,14 +1,13 @@
 /** `unsafe-acks` and `connection-churn`. */
+import type { RecentMap } from '../../server/index.ts';
 import { Produce } from '../../wire/messages/index.ts';
 import type { Exchange } from '../traffic/exchange.ts';
-import { BoundedMap } from '../traffic/bounded-map.ts';
 import type { Check, CheckContext } from './check.ts';
-import type { Link, SeenRequest } from '../traffic/clients.ts';
+import { REQUEST_BYTES, type Link, type SeenRequest } from '../traffic/clients.ts';
 import { FIXES } from './fixes.ts';
 
 /** More than a suite is likely to reach with one producer in each test. */
 const CHURN = { connections: 20, withinMs: 10_000 } as const;
-const MAX_WRITERS = 10_000;
 
 interface Write {
   readonly request: SeenRequest;
@@ -19,21 +18,16 @@ export class Producers implements Check {
   readonly apis = [Produce];
   readonly #context: CheckContext;
   /** Counted here, because a report for each request would slow producers down. */
-  readonly #unsafe: BoundedMap<string, Write & { readonly acks: number; count: number }>;
+  readonly #unsafe: RecentMap<Write & { readonly acks: number; count: number; atMs: number }>;
   /** Null for a connection with several Produce requests. */
   readonly #onlyWrites = new WeakMap<Link, Write | null>();
   /** The only requests of the last connections, by client and topic. */
-  readonly #shortLived: BoundedMap<string, SeenRequest[]>;
+  readonly #shortLived: RecentMap<SeenRequest[]>;
 
   constructor(context: CheckContext) {
-    const { report } = context;
     this.#context = context;
-    this.#unsafe = new BoundedMap(MAX_WRITERS, (limit) =>
-      report.blind('unsafe-acks', `only ${limit} pairs of client and topic are kept`),
-    );
-    this.#shortLived = new BoundedMap(MAX_WRITERS, (limit) =>
-      report.blind('connection-churn', `only ${limit} pairs of client and topic are kept`),
-    );
+    this.#unsafe = context.mapFor('unsafe-acks', ({ topic }) => topic);
+    this.#shortLived = context.budget.map(({ length }) => ({ bytes: length * REQUEST_BYTES }));
   }
 
   requested(exchange: Exchange, request: SeenRequest): undefined {
@@ -48,9 +42,12 @@ export class Producers implements Check {
     const before = this.#onlyWrites.get(link);
     if (before !== null) this.#onlyWrites.set(link, before === undefined ? write() : null);
     if (acks !== 0 && acks !== 1) return;
-    for (const named of topicData)
-      this.#unsafe.ensure(`${named.name || named.topicId} ${client.id}`, () => ({ ...write(named), acks, count: 0 }))
-        .count++;
+    for (const named of topicData) {
+      const key = `${named.name || named.topicId} ${client.id}`;
+      const unsafe = this.#unsafe.ensure(key, () => ({ ...write(named), acks, count: 0, atMs: 0 }));
+      unsafe.count++;
+      unsafe.atMs = request.atMs;
+    }
   }
 
   closed(link: Link): void {
@@ -79,7 +76,7 @@ export class Producers implements Check {
   }
 
   inspect(): void {
-    for (const { request, topic, acks, count } of this.#unsafe.values()) {
+    for (const { request, topic, acks, count, atMs } of this.#unsafe.values()) {
       const risk =
         acks === 0 ? 'It does not learn of lost records' : 'Acknowledged records are lost if the leader fails';
       this.#context.report.add({
@@ -89,6 +86,7 @@ export class Producers implements Check {
         message: `The client writes to ${topic} with acks=${acks}. ${risk}.`,
         fix: FIXES.acks,
         count,
+        atMs,
         topic,
         requests: [request],
       });

@@ -1,6 +1,7 @@
 /** The findings of `ottla run`: those of all tests of its command, also from before a reset, from forks and from the tests' own brokers. */
 import { resolve } from 'node:path';
-import { clearNamedFile, counted, SharedFolder, writeNamedFile } from '../../base/index.ts';
+import { clearNamedFile, counted, SharedFolder, systemClock, writeNamedFile } from '../../base/index.ts';
+import { clientReports, clientScreen } from '../../operations/admin/index.ts';
 import type { FindingFlags } from '../../start/settings/index.ts';
 import type { ReportFindings, TestBrokerReport } from '../../start/launch/index.ts';
 import type { Finding, FindingKind } from '../api/index.ts';
@@ -21,6 +22,7 @@ const NO_CLIENT: Finding = {
   message: 'Nothing was checked, because no client has connected.',
   fix: 'Connect the clients to the address in KAFKA_BOOTSTRAP_SERVERS, or to a test broker of Ottla.',
   count: 1,
+  at: null,
   client: null,
   evidence: { offsets: [], requests: [] },
 };
@@ -47,6 +49,11 @@ export function watchFindings(ofClusters: readonly Findings[], flags: FindingFla
   for (const findings of ofClusters) findings.keepIn(archive);
   return async (code, ofTests) => {
     for (const source of archive.sources) await source.end();
+    for (const findings of code === 0 ? [] : ofClusters) {
+      const screen = clientScreen(clientReports(findings.activity()), systemClock.now());
+      if (screen !== '')
+        process.stderr.write(`ottla: the command has failed. The broker has seen these clients:\n\n${screen}\n\n`);
+    }
     for (const report of ofTests as readonly TestBrokerReport<TestFinding>[]) {
       for (const finding of report.findings) archive.report.merge(finding);
       for (const doubt of report.doubts) doubts.merge(doubt);

@@ -2,9 +2,9 @@
  * `skipped-records`. A Fetch request names no group, so a record counts as sent to a group if any connection with the client id of
  * a member has got it.
  */
-import { BoundedMap } from '../traffic/bounded-map.ts';
+import type { RecentMap } from '../../server/index.ts';
 import { readerKey } from '../traffic/fetches.ts';
-import { MAX_POSITIONS, type Commit, type CommitSource, type StartAtEnd } from '../traffic/group-offsets.ts';
+import type { Commit, CommitSource, StartAtEnd } from '../traffic/group-offsets.ts';
 import type { OffsetRange } from '../traffic/offset-ranges.ts';
 import { firstRecordIn, placeKey, placeName, type Place } from '../traffic/stored-records.ts';
 import type { Check, CheckContext } from './check.ts';
@@ -21,15 +21,13 @@ interface LateStart extends StartAtEnd {
 export class Skips implements Check {
   readonly #context: CheckContext;
   readonly #oldEnds: ReadonlyMap<string, number>;
-  readonly #lateStarts: BoundedMap<string, LateStart>;
+  readonly #lateStarts: RecentMap<LateStart>;
 
   /** @param oldEnds the log end offsets before the test, by `placeKey` */
   constructor(context: CheckContext, oldEnds: ReadonlyMap<string, number>) {
     this.#context = context;
     this.#oldEnds = oldEnds;
-    this.#lateStarts = new BoundedMap(MAX_POSITIONS, (limit) =>
-      context.report.blind('skipped-records', `only ${limit} positions of groups are kept`),
-    );
+    this.#lateStarts = context.mapFor('skipped-records');
   }
 
   beganAtEnd(start: StartAtEnd): void {

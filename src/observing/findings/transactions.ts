@@ -11,7 +11,7 @@ import {
   type ProduceRequest,
 } from '../../wire/messages/index.ts';
 import type { Exchange } from '../traffic/exchange.ts';
-import { BoundedMap } from '../traffic/bounded-map.ts';
+import type { RecentMap } from '../../server/index.ts';
 import type { Outcome } from '../traffic/outcome.ts';
 import type { Check, CheckContext } from './check.ts';
 import type { Link, SeenRequest } from '../traffic/clients.ts';
@@ -19,8 +19,6 @@ import { FIXES } from './fixes.ts';
 import { partitionsProduced } from '../traffic/produced.ts';
 import type { Observed, Report } from './report.ts';
 import { placeName, type Place } from '../traffic/stored-records.ts';
-
-const MAX_PRODUCERS = 10_000;
 
 /** A transaction with records, until the coordinator gets a request to end it. */
 interface Transaction extends Place {
@@ -42,7 +40,7 @@ export class Transactions implements Check {
   readonly apis = [InitProducerId, AddPartitionsToTxn, AddOffsetsToTxn, TxnOffsetCommit, EndTxn, Produce];
   readonly #context: CheckContext;
   readonly #now: () => number;
-  readonly #producers: BoundedMap<string, Producer>;
+  readonly #producers: RecentMap<Producer>;
   /** The topics with transactional records, by id. */
   readonly #topicIds = new Set<string>();
 
@@ -50,9 +48,7 @@ export class Transactions implements Check {
   constructor(context: CheckContext, now: () => number) {
     this.#context = context;
     this.#now = now;
-    this.#producers = new BoundedMap(MAX_PRODUCERS, (limit) =>
-      context.report.blind('open-transaction', `only ${limit} transactional ids are kept`),
-    );
+    this.#producers = context.mapFor('open-transaction');
   }
 
   hasRecords({ topic }: Place): boolean {

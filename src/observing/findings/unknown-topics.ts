@@ -3,15 +3,13 @@
  * clients ask again. These are the calls that were seen to fail on Apache Kafka 4.4.
  */
 import { ApiVersions, JoinGroup, Metadata, Produce } from '../../wire/messages/index.ts';
-import { BoundedMap } from '../traffic/bounded-map.ts';
+import type { RecentMap } from '../../server/index.ts';
 import { KAFKA_GO, type Link, type SeenRequest } from '../traffic/clients.ts';
 import type { Exchange } from '../traffic/exchange.ts';
 import { subscribedIn } from '../traffic/member-requests.ts';
 import type { Check, CheckContext } from './check.ts';
 import { FIXES } from './fixes.ts';
 import { Report, type Observed } from './report.ts';
-
-const MAX_TOPICS = 10_000;
 
 const FAILURES = {
   subscribe: 'subscribe() of kafkajs throws UNKNOWN_TOPIC_OR_PARTITION',
@@ -35,13 +33,11 @@ export class UnknownTopics implements Check {
   readonly #context: CheckContext;
   readonly #ofKafkaGo = new WeakMap<Link, 'connected' | 'joined'>();
   /** By name, until the client has shown what it is. */
-  readonly #created: BoundedMap<string, Created>;
+  readonly #created: RecentMap<Created>;
 
   constructor(context: CheckContext) {
     this.#context = context;
-    this.#created = new BoundedMap(MAX_TOPICS, (limit) =>
-      context.report.blind('fails-on-kafka', `only ${limit} automatically created topics are kept`),
-    );
+    this.#created = context.mapFor('fails-on-kafka');
   }
 
   requested(exchange: Exchange, request: SeenRequest): undefined {
@@ -60,7 +56,7 @@ export class UnknownTopics implements Check {
 
   /** A producer would have written. */
   standing(report: Report): void {
-    for (const [topic, { request, isWritten }] of this.#created)
+    for (const [topic, { request, isWritten }] of this.#created.entries())
       if (!isWritten) report.add(findingOf(topic, 'subscribe', request));
   }
 

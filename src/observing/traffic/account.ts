@@ -1,3 +1,4 @@
+import type { MemoryBudget } from '../../server/index.ts';
 import type { Exchange } from './exchange.ts';
 import type { SeenRequest } from './clients.ts';
 import { Fetches, type FetchListener } from './fetches.ts';
@@ -9,8 +10,8 @@ import type { StoredRecords } from './stored-records.ts';
 import { UnnamedTopics } from './unnamed-topics.ts';
 
 export interface AccountListener extends FetchListener, OffsetListener, TopicListener {
-  /** The account has reached a limit, and is incomplete from now on. */
-  overflowed(part: 'members' | 'fetches' | 'offsets', reason: string): void;
+  /** The account has dropped old entries, and is incomplete from now on. */
+  overflowed(part: 'members' | 'fetches' | 'offsets'): void;
 }
 
 /**
@@ -24,14 +25,16 @@ export class Account {
   readonly missingTopics: MissingTopics;
   readonly unnamedTopics: UnnamedTopics;
 
-  constructor(stored: StoredRecords, listener: AccountListener) {
-    this.missingTopics = new MissingTopics(stored, listener);
-    this.unnamedTopics = new UnnamedTopics(stored);
-    this.members = new GroupMembers(stored, (reason) => listener.overflowed('members', reason));
-    this.fetches = new Fetches(stored, listener, (reason) => listener.overflowed('fetches', reason));
-    this.offsets = new GroupOffsets({ stored, members: this.members, fetches: this.fetches }, listener, (reason) =>
-      listener.overflowed('offsets', reason),
+  constructor(stored: StoredRecords, budget: MemoryBudget, listener: AccountListener) {
+    const members = new GroupMembers(stored, budget, () => listener.overflowed('members'));
+    const fetches = new Fetches(stored, budget, listener, () => listener.overflowed('fetches'));
+    this.members = members;
+    this.fetches = fetches;
+    this.offsets = new GroupOffsets({ stored, members, fetches }, budget, listener, () =>
+      listener.overflowed('offsets'),
     );
+    this.missingTopics = new MissingTopics(stored, budget, listener);
+    this.unnamedTopics = new UnnamedTopics(stored, budget);
   }
 
   requested(exchange: Exchange, request: SeenRequest): Outcome | undefined {

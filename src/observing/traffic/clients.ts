@@ -1,6 +1,6 @@
 /** Who sends a request: the client by its id and library, and the connection. */
 import { systemClock } from '../../base/index.ts';
-import type { ConnectionContext } from '../../server/index.ts';
+import type { ConnectionContext, MemoryBudget, RecentMap } from '../../server/index.ts';
 import { ApiVersions, ListOffsets, Metadata, OffsetFetch } from '../../wire/messages/index.ts';
 import type { Exchange } from './exchange.ts';
 
@@ -28,7 +28,10 @@ const LOOKUPS: ReadonlySet<number> = new Set(
   [OffsetFetch, ApiVersions, ListOffsets].map(({ request }) => request.apiKey),
 );
 
-const MAX_CLIENTS = 50_000;
+/** What a kept `SeenRequest` costs, with its closed connection. */
+export const REQUEST_BYTES = 1_500;
+/** What a name in a list costs. */
+export const NAME_BYTES = 100;
 
 /** All connections with the same client id. Several producers and consumers can share one. */
 export class Client {
@@ -149,12 +152,19 @@ export interface SeenRequest {
 }
 
 export class Clients {
-  readonly #byId = new Map<string, Client>();
+  readonly #byId: RecentMap<Client>;
   readonly #links = new WeakMap<ConnectionContext, Link>();
   readonly #onClosed: (link: Link) => void;
+  #hasForgotten = false;
 
-  constructor(onClosed: (link: Link) => void) {
+  constructor(budget: MemoryBudget, onClosed: (link: Link) => void) {
+    this.#byId = budget.map(undefined, () => (this.#hasForgotten = true));
     this.#onClosed = onClosed;
+  }
+
+  /** Undefined if no request of the connection was observed. */
+  knownLink(connection: ConnectionContext): Link | undefined {
+    return this.#links.get(connection);
   }
 
   linkOf(exchange: Exchange, nodeId: number): Link {
@@ -179,12 +189,7 @@ export class Clients {
   }
 
   #clientOf(id: string): Client {
-    const known = this.#byId.get(id);
-    if (known !== undefined) return known;
     // A client that is not kept may have been here before.
-    if (this.#byId.size >= MAX_CLIENTS) return new Client(id, 0);
-    const client = new Client(id, systemClock.elapsed());
-    this.#byId.set(id, client);
-    return client;
+    return this.#byId.ensure(id, () => new Client(id, this.#hasForgotten ? 0 : systemClock.elapsed()));
   }
 }

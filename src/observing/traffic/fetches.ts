@@ -1,15 +1,14 @@
+import type { MemoryBudget, RecentMap } from '../../server/index.ts';
 import type { PiecewiseRead } from '../../storage/index.ts';
 import { isInMemory, type Chunk, type Input } from '../../wire/index.ts';
 import { Fetch, ShareFetch, type FetchRequest } from '../../wire/messages/index.ts';
 import { batchesOf } from '../../wire/records/index.ts';
-import { BoundedMap } from './bounded-map.ts';
 import type { Link, SeenRequest } from './clients.ts';
 import type { Exchange } from './exchange.ts';
 import { OffsetRanges, type OffsetRange } from './offset-ranges.ts';
 import type { Outcome } from './outcome.ts';
 import { placeKey, type Place, type StoredRecords } from './stored-records.ts';
 
-export const MAX_READERS = 100_000;
 export const MAX_RANGES = 100;
 const READ_UNCOMMITTED = 0;
 
@@ -59,18 +58,22 @@ export class Fetches {
   readonly #listener: FetchListener;
   /** The open connections that have fetched. */
   readonly #connections = new Map<Link, Connection>();
-  readonly #readers: BoundedMap<string, Reader>;
+  readonly #readers: RecentMap<Reader>;
   /** By `placeKey`. */
-  readonly #firstOffsets = new BoundedMap<string, number>(MAX_READERS, () => {});
+  readonly #firstOffsets: RecentMap<number>;
   #isComplete = true;
 
-  constructor(stored: StoredRecords, listener: FetchListener, onFull: (reason: string) => void) {
+  constructor(stored: StoredRecords, budget: MemoryBudget, listener: FetchListener, onDropped: () => void) {
     this.#stored = stored;
     this.#listener = listener;
-    this.#readers = new BoundedMap(MAX_READERS, (limit) => {
-      this.#isComplete = false;
-      onFull(`only ${limit} pairs of client and partition are kept`);
-    });
+    this.#firstOffsets = budget.map();
+    this.#readers = budget.map(
+      ({ topic }) => ({ topic: topic.name }),
+      () => {
+        this.#isComplete = false;
+        onDropped();
+      },
+    );
   }
 
   /** The positions of the open connections: in one partition, or in all. */
@@ -106,7 +109,7 @@ export class Fetches {
 
   /** The topics that clients have fetched. */
   topics(): Place['topic'][] {
-    return [...this.#readers.values()].map(({ topic }) => topic);
+    return this.#readers.values().map(({ topic }) => topic);
   }
 
   /** Infinity if none of the clients was sent anything. */
@@ -141,7 +144,7 @@ export class Fetches {
 
   /** Forgets the records that `clear` has deleted. */
   clear(): void {
-    for (const [key, reader] of this.#readers) {
+    for (const [key, reader] of this.#readers.entries()) {
       reader.sent.deleteBefore(this.#stored.logOf(reader)?.logStartOffset ?? 0);
       if (!this.#stored.isDeleted(reader)) continue;
       this.#readers.delete(key);

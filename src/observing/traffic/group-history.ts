@@ -1,12 +1,13 @@
 import { isoTime, systemClock, type Clock } from '../../base/index.ts';
 import { describeGroupChange, type GroupEvent } from '../../groups/index.ts';
+import type { MemoryBudget, RecentMap } from '../../server/index.ts';
 import { JoinGroup, SyncGroup } from '../../wire/messages/index.ts';
 import { nameDoubt, type NameDoubt } from './wrong-topic.ts';
 import type { Exchange } from './exchange.ts';
 
 const MAX_EVENTS = 200;
-/** Tools that make a group for each run would fill the memory of a broker that runs for weeks. */
-const MAX_GROUPS = 10_000;
+/** What a step or a request costs, with its member id. */
+const EVENT_BYTES = 400;
 
 interface Step {
   readonly at: string;
@@ -22,6 +23,7 @@ interface Request {
 }
 
 interface History {
+  readonly group: string;
   readonly steps: Step[];
   readonly requests: Request[];
 }
@@ -30,9 +32,13 @@ interface History {
 export class GroupHistory {
   readonly #clock: Pick<Clock, 'now'>;
   readonly #initialDelayMs: number;
-  readonly #groups = new Map<string, History>();
+  readonly #groups: RecentMap<History>;
 
-  constructor(clock: Pick<Clock, 'now'>, initialDelayMs: number) {
+  constructor(clock: Pick<Clock, 'now'>, initialDelayMs: number, budget: MemoryBudget) {
+    this.#groups = budget.map(({ group, steps, requests }) => ({
+      group,
+      bytes: EVENT_BYTES * (steps.length + requests.length + 1),
+    }));
     this.#clock = clock;
     this.#initialDelayMs = initialDelayMs;
   }
@@ -62,7 +68,7 @@ export class GroupHistory {
    * @param listed groups that exist, with or without a history
    */
   doubtOf(groupId: string, listed: readonly string[] = []): NameDoubt | undefined {
-    const known = [...this.#groups.keys(), ...listed];
+    const known = [...this.#groups.values().map(({ group }) => group), ...listed];
     return known.includes(groupId) ? undefined : nameDoubt('group', groupId, known);
   }
 
@@ -102,10 +108,8 @@ export class GroupHistory {
     return `${took}; the last ${api} came from ${last.client} after ${lastMs} ms${why}`;
   }
 
-  #of(groupId: string): History {
-    let history = this.#groups.get(groupId);
-    if (history === undefined) this.#groups.set(groupId, (history = { steps: [], requests: [] }));
-    if (this.#groups.size > MAX_GROUPS) this.#groups.delete(this.#groups.keys().next().value ?? '');
-    return history;
+  /** For one more step or request. */
+  #of(group: string): History {
+    return this.#groups.set(group, this.#groups.get(group) ?? { group, steps: [], requests: [] });
   }
 }

@@ -1,8 +1,8 @@
 import { systemClock } from '../../base/index.ts';
-import type { GroupEvent } from '../../groups/index.ts';
+import { removedMembers, type GroupEvent } from '../../groups/index.ts';
+import type { MemoryBudget, RecentMap } from '../../server/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
-import { BoundedMap } from './bounded-map.ts';
-import type { SeenRequest } from './clients.ts';
+import { NAME_BYTES, REQUEST_BYTES, type SeenRequest } from './clients.ts';
 import type { Exchange } from './exchange.ts';
 import {
   followsRebalance,
@@ -16,7 +16,6 @@ import {
 import type { Outcome } from './outcome.ts';
 import type { StoredRecords } from './stored-records.ts';
 
-const MAX_MEMBERS = 50_000;
 const API_KEYS: ReadonlySet<number> = new Set(MEMBER_APIS.map(({ request }) => request.apiKey));
 
 export interface Member {
@@ -37,6 +36,7 @@ export interface Member {
 
 /** Includes what members that have left have shown. */
 interface Group {
+  readonly group: string;
   readonly clientIds: Set<string>;
   readonly topics: Set<string>;
   /** When a member last asked for an assignment or got one, by `systemClock.elapsed`. */
@@ -48,20 +48,23 @@ export const memberKey = (groupId: string, memberId: string): string => `${membe
 /** The members of groups, with their connections, which no coordinator tells. */
 export class GroupMembers {
   readonly #stored: StoredRecords;
-  readonly #onFull: () => void;
-  readonly #members: BoundedMap<string, Member>;
-  readonly #groups: BoundedMap<string, Group>;
-  #clientIdCount = 0;
+  readonly #members: RecentMap<Member>;
+  readonly #groups: RecentMap<Group>;
 
-  constructor(stored: StoredRecords, onFull: (reason: string) => void) {
+  constructor(stored: StoredRecords, budget: MemoryBudget, onDropped: () => void) {
     this.#stored = stored;
-    this.#onFull = () => onFull(`only ${MAX_MEMBERS} members of groups are kept`);
-    this.#members = new BoundedMap(MAX_MEMBERS, this.#onFull);
-    this.#groups = new BoundedMap(MAX_MEMBERS, this.#onFull);
+    this.#members = budget.map(
+      ({ groupId, joined }) => ({ group: groupId, bytes: 2 * (REQUEST_BYTES + (joined?.topics.length ?? 0)) }),
+      onDropped,
+    );
+    this.#groups = budget.map(
+      ({ group, clientIds, topics }) => ({ group, bytes: NAME_BYTES * (clientIds.size + topics.size) }),
+      onDropped,
+    );
   }
 
   all(): Member[] {
-    return [...this.#members.values()];
+    return this.#members.values();
   }
 
   /** Those whose last request came over a connection that is still open. */
@@ -92,8 +95,11 @@ export class GroupMembers {
     const { groupId, memberId } = exchange.body as OfMember;
     const leaving = leavingOf(exchange);
     if (leaving !== undefined) return this.#leaves(leaving.flatMap((each) => this.get(groupId, each.memberId) ?? []));
-    for (const topic of subscribedIn(exchange, (topicId) => this.#stored.anyTopicOf({ topicId })?.name))
-      this.#groupOf(groupId).topics.add(topic);
+    this.#note(
+      groupId,
+      'topics',
+      subscribedIn(exchange, (topicId) => this.#stored.anyTopicOf({ topicId })?.name),
+    );
     let member = memberId ? (this.get(groupId, memberId) ?? this.#add(groupId, memberId, request)) : undefined;
     if (member !== undefined) this.#continues(member, request);
     // A cluster describes the group as Stable while the responses to SyncGroup still wait for the followers.
@@ -127,7 +133,7 @@ export class GroupMembers {
   }
 
   changed({ groupId, reason }: GroupEvent): void {
-    for (const memberId of removedIn(reason)) this.#members.delete(memberKey(groupId, memberId));
+    for (const memberId of removedMembers(reason)) this.#members.delete(memberKey(groupId, memberId));
   }
 
   /** A member stays in its group if its request is lost or refused, and can still commit. */
@@ -148,7 +154,8 @@ export class GroupMembers {
   }
 
   #add(groupId: string, memberId: string, request: SeenRequest, joining?: Joining): Member {
-    const joined = joining && this.#noteClient(groupId, request.client.id) ? { ...joining, request } : undefined;
+    if (joining !== undefined) this.#note(groupId, 'clientIds', [request.client.id]);
+    const joined = joining && { ...joining, request };
     const member = {
       groupId,
       memberId,
@@ -167,25 +174,14 @@ export class GroupMembers {
     if (followsRebalance(request)) member.isServed = false;
   }
 
-  #noteClient(groupId: string, clientId: string): boolean {
-    if (this.clientIdsOf(groupId).has(clientId)) return true;
-    if (this.#clientIdCount >= MAX_MEMBERS) {
-      this.#onFull();
-      return false;
-    }
-    this.#clientIdCount++;
-    this.#groupOf(groupId).clientIds.add(clientId);
-    return true;
+  #note(groupId: string, kind: 'clientIds' | 'topics', names: readonly string[]): void {
+    if (names.length === 0) return;
+    const group = this.#groupOf(groupId);
+    for (const name of names) group[kind].add(name);
+    this.#groups.set(groupId, group);
   }
 
-  #groupOf(groupId: string): Group {
-    return this.#groups.ensure(groupId, () => ({ clientIds: new Set(), topics: new Set(), assignedMs: 0 }));
+  #groupOf(group: string): Group {
+    return this.#groups.ensure(group, () => ({ group, clientIds: new Set(), topics: new Set(), assignedMs: 0 }));
   }
-}
-
-function removedIn(reason: GroupEvent['reason']): readonly string[] {
-  if (reason.kind === 'memberReplaced') return [reason.replacedId];
-  if (reason.kind === 'membersJoined') return reason.missingIds;
-  if (reason.kind === 'membersLeft') return reason.members.map(({ memberId }) => memberId);
-  return reason.kind === 'membersTimedOut' ? reason.memberIds : [];
 }

@@ -1,3 +1,4 @@
+import type { MemoryBudget, RecentMap } from '../../server/index.ts';
 import { ErrorCode, type Input } from '../../wire/index.ts';
 import {
   EndTxn,
@@ -13,15 +14,13 @@ import {
   type OffsetFetchRequest,
   type TxnOffsetCommitRequest,
 } from '../../wire/messages/index.ts';
-import { BoundedMap } from './bounded-map.ts';
-import type { Client, SeenRequest } from './clients.ts';
+import { NAME_BYTES, REQUEST_BYTES, type Client, type SeenRequest } from './clients.ts';
 import type { Exchange } from './exchange.ts';
 import { readerKey, type Fetches } from './fetches.ts';
 import type { GroupMembers, Member } from './group-members.ts';
 import type { Outcome } from './outcome.ts';
 import { placeKey, type Place, type StoredRecords } from './stored-records.ts';
 
-export const MAX_POSITIONS = 100_000;
 export const LATEST = -1;
 
 /** An offset of a group that a coordinator has accepted. */
@@ -36,7 +35,7 @@ export interface CommitSource {
   /** False for a tool, and for a Java consumer after its removal: it commits with its member id and the epoch -1, which an empty group accepts. */
   readonly isFromMember: boolean;
   readonly member: Member | undefined;
-  /** Includes an offset of the same open transaction. `unknown` if the account is full. */
+  /** Includes an offset of the same open transaction. `unknown` if the account has dropped offsets. */
   readonly before: number | undefined | 'unknown';
 }
 
@@ -73,25 +72,29 @@ interface Sources {
 export class GroupOffsets {
   readonly #sources: Sources;
   readonly #listener: OffsetListener;
-  readonly #onFull: () => void;
   /** By `placeKey` and group. */
-  readonly #committed = new Map<string, Map<string, number>>();
-  #committedCount = 0;
+  readonly #committed: RecentMap<Map<string, number>>;
+  #isComplete = true;
   /** The offsets of open transactions, by transactional id, and by group and partition. */
-  readonly #pending: BoundedMap<string, Map<string, Commit>>;
+  readonly #pending: RecentMap<Map<string, Commit>>;
   /** By client id and partition. */
-  readonly #starts: BoundedMap<string, Start>;
+  readonly #starts: RecentMap<Start>;
   /** By group. */
-  readonly #askedTopics = new BoundedMap<string, Set<string>>(MAX_POSITIONS, () => {});
+  readonly #askedTopics: RecentMap<Set<string>>;
   /** Those that have asked for the offsets of a group. */
   readonly #groupClients = new WeakSet<Client>();
 
-  constructor(sources: Sources, listener: OffsetListener, onFull: (reason: string) => void) {
+  constructor(sources: Sources, budget: MemoryBudget, listener: OffsetListener, onDropped: () => void) {
+    const ofNames = ({ size }: { readonly size: number }) => ({ bytes: NAME_BYTES * size });
     this.#sources = sources;
     this.#listener = listener;
-    this.#onFull = () => onFull(`only ${MAX_POSITIONS} positions of groups are kept`);
-    this.#pending = new BoundedMap(MAX_POSITIONS, this.#onFull);
-    this.#starts = new BoundedMap(MAX_POSITIONS, this.#onFull);
+    this.#committed = budget.map<Map<string, number>>(ofNames, () => {
+      this.#isComplete = false;
+      onDropped();
+    });
+    this.#pending = budget.map(() => ({ bytes: REQUEST_BYTES }), onDropped);
+    this.#starts = budget.map(({ latest }) => ({ bytes: latest === undefined ? 0 : REQUEST_BYTES }), onDropped);
+    this.#askedTopics = budget.map<Set<string>>(ofNames);
   }
 
   /** By group. Without the offsets of open and aborted transactions. */
@@ -145,7 +148,7 @@ export class GroupOffsets {
         if (topic === undefined || !accepted.has(placeKey({ topic, partition }))) continue;
         const commit = { topic, partition, request, groupId, offset };
         const known = pending?.get(readerKey(groupId, commit))?.offset ?? this.committedAt(commit).get(groupId);
-        const before = known ?? (this.#committedCount < MAX_POSITIONS ? undefined : 'unknown');
+        const before = known ?? (this.#isComplete ? undefined : 'unknown');
         this.#listener.accepted(commit, { isFromMember, member, before });
         if (pending === undefined) this.#commit(commit);
         else pending.set(readerKey(groupId, commit), commit);
@@ -169,11 +172,8 @@ export class GroupOffsets {
   /** A negative offset stands for none. */
   #set(groupId: string, place: Place, offset: number): void {
     const ofGroups = this.#committed.get(placeKey(place)) ?? new Map<string, number>();
-    if (ofGroups.delete(groupId)) this.#committedCount--;
-    if (offset < 0) return;
-    if (this.#committedCount >= MAX_POSITIONS) return this.#onFull();
-    this.#committedCount++;
-    this.#committed.set(placeKey(place), ofGroups.set(groupId, offset));
+    if (offset < 0) ofGroups.delete(groupId);
+    else this.#committed.set(placeKey(place), ofGroups.set(groupId, offset));
   }
 
   #learns(question: OffsetFetchRequest, response: unknown, { client }: SeenRequest): void {
@@ -187,7 +187,8 @@ export class GroupOffsets {
       for (const named of topics) {
         const topic = stored.topicOf(named);
         const name = topic?.name ?? named.name;
-        if (name && !isOfAdmin) this.#askedTopics.ensure(groupId, () => new Set()).add(name);
+        if (name && !isOfAdmin)
+          this.#askedTopics.set(groupId, (this.#askedTopics.get(groupId) ?? new Set<string>()).add(name));
         for (const {
           partitionIndex: partition = 0,
           committedOffset = -1,
@@ -196,15 +197,9 @@ export class GroupOffsets {
           if (topic === undefined || errorCode !== ErrorCode.NONE) continue;
           this.#set(groupId, { topic, partition }, committedOffset);
           const isNewMember = committedOffset < 0 && members.clientIdsOf(groupId).has(client.id);
-          if (!isOfAdmin) this.#noteStart(readerKey(client.id, { topic, partition }), { groupId, isNewMember });
+          if (!isOfAdmin) this.#starts.set(readerKey(client.id, { topic, partition }), { groupId, isNewMember });
         }
       }
-  }
-
-  /** Tools ask for offsets too, and never fetch. They must leave room for members. */
-  #noteStart(key: string, start: Start): void {
-    if (start.isNewMember || this.#starts.size < MAX_POSITIONS / 2) this.#starts.set(key, start);
-    else this.#starts.delete(key);
   }
 
   #lists({ topics }: ListOffsetsRequest, response: unknown, request: SeenRequest): void {
@@ -221,7 +216,7 @@ export class GroupOffsets {
         if (topic === undefined || offset < 0 || !forLatest.has(partition)) continue;
         const key = readerKey(request.client.id, { topic, partition });
         const start = this.#starts.get(key) ?? withoutGroup;
-        if (start !== undefined) this.#noteStart(key, { ...start, latest: { offset, request } });
+        if (start !== undefined) this.#starts.set(key, { ...start, latest: { offset, request } });
       }
     }
   }

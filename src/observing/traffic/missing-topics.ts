@@ -1,13 +1,10 @@
+import type { MemoryBudget, RecentMap } from '../../server/index.ts';
 import { ErrorCode, type Input } from '../../wire/index.ts';
 import { Metadata } from '../../wire/messages/index.ts';
-import { BoundedMap } from './bounded-map.ts';
 import type { SeenRequest } from './clients.ts';
 import type { Exchange } from './exchange.ts';
 import type { Outcome } from './outcome.ts';
 import type { StoredRecords } from './stored-records.ts';
-
-/** They serve only for the text of an error. */
-const MAX_TOPICS = 1_000;
 
 export interface MissingTopic {
   readonly name: string;
@@ -27,23 +24,24 @@ export interface TopicListener {
 export class MissingTopics {
   readonly #stored: StoredRecords;
   readonly #listener: TopicListener;
-  readonly #asked = new BoundedMap<string, MissingTopic>(MAX_TOPICS, () => {});
+  readonly #asked: RecentMap<MissingTopic>;
 
-  constructor(stored: StoredRecords, listener: TopicListener) {
+  constructor(stored: StoredRecords, budget: MemoryBudget, listener: TopicListener) {
+    this.#asked = budget.map(({ clientId }) => ({ bytes: 2 * clientId.length }));
     this.#listener = listener;
     this.#stored = stored;
   }
 
   /** Those that no client has found since. */
   all(): MissingTopic[] {
-    return [...this.#asked.values()];
+    return this.#asked.values();
   }
 
   requested(exchange: Exchange, request: SeenRequest): Outcome | undefined {
     const { topics, allowAutoTopicCreation } = exchange.bodyOf(Metadata.request) ?? {};
     const names = (topics ?? []).flatMap(({ name }) => name ?? []);
     const isMissing = (name: string): boolean => this.#stored.anyTopicOf({ name }) === undefined;
-    if (!names.some((name) => this.#asked.has(name) || isMissing(name))) return undefined;
+    if (!names.some((name) => this.#asked.get(name) !== undefined || isMissing(name))) return undefined;
     let creatable: ReadonlySet<string> = new Set();
     return {
       handled: () => {

@@ -1,4 +1,4 @@
-import type { Broker, NodeSettings } from '../../broker/index.ts';
+import type { Broker, BrokerActivity, NodeSettings } from '../../broker/index.ts';
 import type { TopicPartition } from '../../client/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import type { PartitionLog } from '../../storage/index.ts';
@@ -15,6 +15,8 @@ export interface ObservedBrokers {
   ready(): Promise<void>;
   /** The broker that serves the schema registry. Throws if none runs. */
   current(): Broker;
+  /** That of the running brokers. */
+  activity(): BrokerActivity[];
   logOf(nodeId: number, partition: TopicPartition): PartitionLog | undefined;
   isRunning(nodeId: number): boolean;
   /** Whether all brokers have been reachable since this time. */

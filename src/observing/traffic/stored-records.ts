@@ -1,6 +1,7 @@
 /** The checks read records from the logs when findings are asked for, so that producing costs nearly nothing. */
 import { messageOf } from '../../base/index.ts';
 import { ConfigResourceType, type Topic } from '../../metadata/index.ts';
+import type { NamedTopic } from '../../server/index.ts';
 import type { PartitionLog } from '../../storage/index.ts';
 import { MAX_DECOMPRESSED_BYTES, openRecords, type RecordBatch, type RecordCursor } from '../../wire/records/index.ts';
 import type { FindingKind } from '../api/index.ts';
@@ -18,13 +19,6 @@ export const placeKey = ({ topic, partition }: Place): string => `${topic.id} ${
 
 export const cursorOf = (batch: RecordBatch): RecordCursor =>
   openRecords(batch, { maxBytes: MAX_DECOMPRESSED_BYTES, offsets: 'any offsets' });
-
-/** A topic as requests and responses name it. */
-export interface NamedTopic {
-  readonly name?: string | null | undefined;
-  readonly topic?: string | undefined;
-  readonly topicId?: string | undefined;
-}
 
 /** Takes the note that findings of a kind may be missing. */
 interface Blindness {
@@ -100,8 +94,8 @@ export class StoredRecords {
 /** The batches with records that a log still has between two offsets, without markers. */
 export function* dataBatches(log: PartitionLog, from: number, to: number): Generator<RecordBatch, void, undefined> {
   const start = Math.max(from, log.logStartOffset, log.localStartOffset);
-  for (const batch of log.batches(start, log.logEndOffset)) {
-    if (batch.baseOffset >= to || start >= to) return;
+  for (const batch of log.batches(start, Math.min(to, log.logEndOffset))) {
+    if (batch.baseOffset >= to) return;
     if (!batch.isControl && batch.recordCount > 0) yield batch;
   }
 }

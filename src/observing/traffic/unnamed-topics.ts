@@ -1,12 +1,10 @@
 import { systemClock } from '../../base/index.ts';
+import type { MemoryBudget, RecentMap } from '../../server/index.ts';
 import { Metadata } from '../../wire/messages/index.ts';
-import { BoundedMap } from './bounded-map.ts';
-import type { SeenRequest } from './clients.ts';
+import { NAME_BYTES, REQUEST_BYTES, type SeenRequest } from './clients.ts';
 import type { Exchange } from './exchange.ts';
 import type { Member } from './group-members.ts';
 import type { StoredRecords } from './stored-records.ts';
-
-const MAX_SUBSCRIPTIONS = 10_000;
 
 /** franz-go joins again as soon as it has found a topic of its subscription. After this time, it has wanted the topic for writing, ms. */
 const REJOIN_MS = 2_000;
@@ -32,13 +30,12 @@ const keyOf = (clientId: string, topics: readonly string[]): string => `${topics
  */
 export class UnnamedTopics {
   readonly #stored: StoredRecords;
-  readonly #missing = new BoundedMap<string, { readonly topics: string[]; readonly request: SeenRequest }>(
-    MAX_SUBSCRIPTIONS,
-    () => {},
-  );
-  readonly #asked = new BoundedMap<string, AskedTopic>(MAX_SUBSCRIPTIONS, () => {});
+  readonly #missing: RecentMap<{ readonly topics: string[]; readonly request: SeenRequest }>;
+  readonly #asked: RecentMap<AskedTopic>;
 
-  constructor(stored: StoredRecords) {
+  constructor(stored: StoredRecords, budget: MemoryBudget) {
+    this.#missing = budget.map(({ topics }) => ({ bytes: REQUEST_BYTES + NAME_BYTES * topics.length }));
+    this.#asked = budget.map(({ names }) => ({ bytes: REQUEST_BYTES + NAME_BYTES * names.size }));
     this.#stored = stored;
   }
 
@@ -46,7 +43,8 @@ export class UnnamedTopics {
   of(member: Member, named: readonly string[]): readonly string[] {
     const { client } = member.last;
     if (client.library === 'franz-go')
-      return [...this.#asked.values()]
+      return this.#asked
+        .values()
         .filter(({ request, names }) => request.client.id === client.id && named.every((name) => names.has(name)))
         .filter(
           ({ request, foundMs = Infinity }) =>

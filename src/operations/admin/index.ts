@@ -73,3 +73,6 @@ export {
   hangingTransactions,
   type ProducerInPartition,
 } from './transactions/hanging-transactions.ts';
+export type * from './clients/client-facts.ts';
+export { clientReports, type ClientReport } from './clients/client-reports.ts';
+export { clientScreen, factLines } from './clients/client-screen.ts';

@@ -22,6 +22,8 @@ export interface AuthorizationResult {
   readonly isAllowed: boolean;
   /** In the format of Apache Kafka's authorizer log. */
   readonly rule: string;
+  /** Set if an ACL has decided. */
+  readonly isByAcl?: true;
 }
 
 export interface AuthorizerSettings {
@@ -38,6 +40,7 @@ const DEFAULT_DENY: AuthorizationResult = { isAllowed: false, rule: 'DefaultDeny
 /** Builds its text only for the log, because that takes longer than the decision. */
 class MatchingAcl implements AuthorizationResult {
   readonly isAllowed: boolean;
+  readonly isByAcl = true;
   readonly #acl: Acl;
 
   constructor(isAllowed: boolean, acl: Acl) {

@@ -7,6 +7,8 @@ export interface AnsweredApi {
   readonly response: Message;
 }
 
+const doNothing = (): void => {};
+
 /** The properties of a connection that handlers may read. */
 export class ConnectionContext {
   readonly id: number;
@@ -26,6 +28,8 @@ export class ConnectionContext {
   maxRequestBytes = Infinity;
   /** If set, the connection closes after the current response. The reason is logged. */
   closeReason: string | undefined;
+  /** Why the broker has ended the connection, and the user whose sign-in has failed. The error code is NONE without a response. */
+  refusal: { readonly errorCode: number; readonly rule: string; readonly user?: string | undefined } | undefined;
   /** From ApiVersions v3 and newer (KIP-511). */
   clientSoftware: { readonly name: string; readonly version: string } = { name: 'unknown', version: 'unknown' };
   lastClientId: string | null = null;
@@ -36,10 +40,10 @@ export class ConnectionContext {
   /** Set by a handler that is about to close the connection: later requests must not start. */
   isRefused = false;
   /** Reads no further requests for this time, ms. Set by the connection. */
-  mute: (forMs: number) => void = () => {};
+  mute: (forMs: number) => void = doNothing;
   /** Set while a fetch waits. Completes it as if its `maxWaitMs` had passed. */
   endLongPoll: (() => void) | undefined;
-  /** Set while a console watches the connection. Gets the responses that do not come from the pipeline. */
+  /** Set while the connection is watched. Gets the responses that do not come from the pipeline. */
   onOtherReply: ((api: AnsweredApi, reply: unknown, connection: ConnectionContext) => void) | undefined;
   /** Time spent in preparations and `inRequestSlices`, ms. The next response counts it towards the client's quota, and resets it. */
   slicedMs = 0;
@@ -71,5 +75,7 @@ export class ConnectionContext {
     this.isClosed = true;
     for (const then of this.#onClosed) then();
     this.#onClosed.clear();
+    // A finding can keep this object, but must not keep the socket.
+    this.mute = doNothing;
   }
 }

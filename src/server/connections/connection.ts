@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { nextTick, Queue, type Clock, type Logger } from '../../base/index.ts';
-import { apiKeyOf, isInMemory, type Chunk } from '../../wire/index.ts';
+import { apiKeyOf, ErrorCode, isInMemory, type Chunk } from '../../wire/index.ts';
 import { AnswerPieces } from './answer-pieces.ts';
 import type { BufferPool } from './buffer-pool.ts';
 import { FrameAssembler } from './frame-assembler.ts';
@@ -185,14 +185,14 @@ export class Connection {
       this.#about(),
     );
     this.#socket.destroy();
-    this.#end(cause);
+    this.#end(cause, reason);
   }
 
   /** Closes the connection after the client has received all earlier responses. */
   #closeAfterResponses(reason: string): void {
     if (this.#socket.writableLength === 0) return this.close('refused', reason);
     this.#logger.info(`connection closed: ${reason}`, this.#about());
-    this.#end('refused');
+    this.#end('refused', reason);
     this.#socket.destroySoon();
     this.#clock.after(LINGER_MS, () => this.#socket.destroy());
   }
@@ -201,8 +201,9 @@ export class Connection {
     return { client: this.context.lastClientId, address: this.context.clientAddress, listener: this.context.listener };
   }
 
-  #end(cause: CloseCause): void {
+  #end(cause: CloseCause, rule = ''): void {
     if (this.#closed) return;
+    if (cause === 'refused') this.context.refusal ??= { errorCode: ErrorCode.NONE, rule };
     this.#closed = true;
     this.#metrics.closed[cause]++;
     for (let slot = this.#slots.shift(); slot !== undefined; slot = this.#slots.shift())

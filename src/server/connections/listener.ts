@@ -1,5 +1,6 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { listen, NEAR_FILE_LIMIT, type Clock, type KeptPorts, type Listening, type Logger } from '../../base/index.ts';
+import { ErrorCode } from '../../wire/index.ts';
 import { Admission, type AcceptLimits, type AcceptRates, type Admitted } from './admission.ts';
 import type { BufferPool } from './buffer-pool.ts';
 import { Connection, type ConnectionLimits } from './connection.ts';
@@ -227,8 +228,12 @@ export class Listeners {
       // Load balancers and port checks connect without sending anything, or leave during the handshake.
       if (socket.bytesRead === 0 || secured.name === 'AbandonedHandshake')
         this.#logger.debug(secured.message, { address, listener });
-      else this.#logger.info(`failed authentication: ${secured.message}`, { address, listener });
+      else {
+        this.#logger.info(`failed authentication: ${secured.message}`, { address, listener });
+        context.refusal = { errorCode: ErrorCode.NONE, rule: `the TLS handshake failed: ${secured.message}` };
+      }
       context.closed();
+      pipeline.watch?.closed(context);
       return;
     }
     if (secured.user !== undefined) context.principal = { type: 'User', name: secured.user };
@@ -249,7 +254,10 @@ export class Listeners {
     });
     this.#connections.add(connection);
     this.metrics.opened(context.listener);
-    context.onClosed(() => this.#connections.delete(connection));
+    context.onClosed(() => {
+      this.#connections.delete(connection);
+      pipeline.watch?.closed(context);
+    });
     connection.open();
   }
 

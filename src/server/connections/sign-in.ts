@@ -175,7 +175,7 @@ export class SignIn implements Requests {
     const request = decodeMessage(api.request, apiVersion, body);
     const reply = errorResponse(api, apiVersion, request, ErrorCode.ILLEGAL_SASL_STATE);
     const answer = encodeResponseFrame(api.response, apiVersion, correlationId, reply);
-    return this.#endAfter(answer, { kind: 'refused', reason: unexpected(header) });
+    return this.#endAfter(answer, { kind: 'refused', reason: unexpected(header) }, ErrorCode.ILLEGAL_SASL_STATE);
   }
 
   #answerHandshake(mechanism: string, header: RequestFrameHeader): BegunRequest {
@@ -187,7 +187,8 @@ export class SignIn implements Requests {
       });
     if (!mechanisms.includes(mechanism)) {
       const reason = `the client requested the SASL mechanism ${mechanism}; enabled: ${mechanisms.join(', ')}`;
-      return this.#endAfter(answer(ErrorCode.UNSUPPORTED_SASL_MECHANISM), { kind: 'refused', reason });
+      const errorCode = ErrorCode.UNSUPPORTED_SASL_MECHANISM;
+      return this.#endAfter(answer(errorCode), { kind: 'refused', reason }, errorCode);
     }
     const before = this.#session?.mechanism ?? mechanism;
     if (before === mechanism)
@@ -218,7 +219,7 @@ export class SignIn implements Requests {
       const { clientAddress: address, listener } = this.#context;
       if (step.problem !== undefined) {
         this.#logger.info(`failed authentication: ${step.problem}`, { address, listener });
-        this.#auditFailure({ reason: step.problem });
+        this.#noteFailure({ reason: step.problem }, ErrorCode.SASL_AUTHENTICATION_FAILED);
       }
       return begun(tokenFrame(step.answer, 0, header));
     }
@@ -261,18 +262,19 @@ export class SignIn implements Requests {
             errorMessage,
             authBytes: Buffer.alloc(0),
           });
-    return this.#endAfter(answer, step);
+    return this.#endAfter(answer, step, ErrorCode.SASL_AUTHENTICATION_FAILED);
   }
 
-  #auditFailure({ user, reason }: Pick<SignInRefused, 'user' | 'reason'>): void {
+  #noteFailure({ user, reason }: Pick<SignInRefused, 'user' | 'reason'>, errorCode: number): void {
+    this.#context.refusal ??= { errorCode, rule: reason, user: user && printable(user) };
     const { clientAddress: address, listener } = this.#context;
     this.#audit?.failedSignIn({ user, address, listener, reason });
     this.#audit = undefined;
   }
 
   /** Sends the response after a delay, which slows down the guessing of passwords, and closes the connection. */
-  #endAfter(answer: readonly Chunk[], refused: SignInRefused): BegunRequest {
-    this.#auditFailure(refused);
+  #endAfter(answer: readonly Chunk[], refused: SignInRefused, errorCode: number): BegunRequest {
+    this.#noteFailure(refused, errorCode);
     const reply = new Promise<readonly Chunk[]>((done) => {
       this.#clock.after(this.#sasl.failureDelayMs, () => {
         this.#context.closeReason = failedAuthentication(refused);

@@ -19,6 +19,7 @@
  */
 import type { LogLevels } from '../../base/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
+import type { Appended, AppendRefused } from '../../storage/index.ts';
 import { ErrorCode, isRetriable } from '../../wire/index.ts';
 import { frameAt, RecordBatch, type CompressionType } from '../../wire/records/index.ts';
 import { Produce, type ProduceRequest } from '../../wire/messages/index.ts';
@@ -37,6 +38,7 @@ import {
 } from '../produce-waits.ts';
 import { route, type RequestContext, type Route } from '../route.ts';
 import { isInternalTopic } from '../internal-topics.ts';
+import type { Note } from '../watch/watched-broker.ts';
 
 export const SCHEMA_LOGGER = 'ottla.schema-registry';
 const FIRST_WITH_ZSTD = 7;
@@ -69,7 +71,7 @@ export function produce(services: ProduceServices): Route {
     (request, context, prepared) => {
       const pending = appendAll(services, request, context, prepared);
       const respond = (results: readonly TopicResults[]) => {
-        if (request.acks === 0) return withoutAnswer(results, context);
+        if (request.acks === 0) return withoutAnswer(results, context, services.image);
         const responses = whenAcknowledged(results, request, services.clock);
         const answer = (topics: TopicAnswer[]) => withCurrentLeaders(topics, services.image, context);
         return responses instanceof Promise ? responses.then(answer) : answer(responses);
@@ -104,7 +106,7 @@ function append(
   { index, records, leader, refusal: ofSchemas }: Write,
   permit: WritePermit | undefined,
   acks: number,
-  { version, clientId, connection }: RequestContext,
+  { version, clientId, connection, notes }: RequestContext,
   { isStrict, replicas, levels }: ProduceServices,
 ): PartitionResult | Promise<PartitionResult> {
   const refused = isStrict || acks === 0 ? undefined : connection.refusedBatches;
@@ -132,6 +134,7 @@ function append(
   const outcome =
     acks === -1 ? leader.appendForAll(records, 'client', options) : leader.append(records, 'client', options);
   if (acks !== -1 && outcome.kind === 'appended') leader.confirmEarly();
+  notes?.push(noteOf(topic, index, records, outcome));
   // Most clients show only their own text for the error code.
   if (outcome.kind === 'refused' && outcome.errorMessage === ofSchemas?.errorMessage)
     levels
@@ -141,6 +144,14 @@ function append(
   if (outcome.kind === 'appended' || outcome.outOfOrder === undefined || isStrict || acks === 0)
     return resultOf(index, leader, outcome);
   return leader.recognizeRetry(outcome, replicas.remoteTier).then((recognized) => resultOf(index, leader, recognized));
+}
+
+function noteOf(topic: string, partition: number, bytes: Buffer, outcome: Appended | AppendRefused): Note {
+  const records = bytes.length < RecordBatch.HEADER_BYTES ? 0 : new RecordBatch(bytes).recordCount;
+  if (outcome.kind === 'appended')
+    return { errorCode: ErrorCode.NONE, topic, batch: { partition, offset: outcome.baseOffset, records } };
+  const rule = outcome.recordErrors[0]?.message ?? outcome.errorMessage;
+  return { errorCode: outcome.errorCode, topic, rule, batch: { partition, offset: -1, records } };
 }
 
 /**

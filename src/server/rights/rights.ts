@@ -1,5 +1,7 @@
-import { AclOperation, AclResource, ANONYMOUS, THIS_BROKER } from '../../metadata/index.ts';
+import { AclOperation, AclResource, ANONYMOUS, principalText, THIS_BROKER } from '../../metadata/index.ts';
 import { constantName, type AuthorizableClient, type Authorizer } from '../../security/authorization/index.ts';
+import { ErrorCode } from '../../wire/index.ts';
+import type { Note } from '../watch/watched-broker.ts';
 import type { AuthorizerLog } from './authorizer-log.ts';
 
 /** The name of the only resource of type Cluster. */
@@ -12,10 +14,22 @@ const OPERATIONS = {
   Cluster: ['Create', 'Alter', 'Describe', 'ClusterAction', 'DescribeConfigs', 'AlterConfigs', 'IdempotentWrite'],
 } as const satisfies Record<string, readonly AclOperation[]>;
 
+/** The error for a denied resource, and the resource in a sentence and in a `Note`. */
+const DENIALS: Partial<Record<AclResource, (name: string) => readonly [string, Note]>> = {
+  Topic: (topic) => [`topic ${topic}`, { errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED, topic }],
+  Group: (group) => [`group ${group}`, { errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED, group }],
+  Cluster: () => ['cluster', { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED }],
+  TransactionalId: (transactionalId) => [
+    `transactional id ${transactionalId}`,
+    { errorCode: ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, transactionalId },
+  ],
+};
+
 /** The properties of a request on which its rights depend. */
 export interface RightsContext {
   readonly version: number;
   readonly connection: AuthorizableClient;
+  readonly notes?: Note[] | undefined;
 }
 
 /** The rights of the principal that sent a request. */
@@ -47,9 +61,18 @@ export class Rights {
 
   /** Whether the operation is allowed on a resource. A denial is logged. */
   allows(operation: AclOperation, resource: AclResource, name: string): boolean {
-    const { connection } = this.#context;
+    const { connection, notes } = this.#context;
     if (connection.principal === THIS_BROKER) return true;
     const result = this.#authorizer.decide(connection, operation, resource, name);
+    const denial = result.isAllowed || notes === undefined ? undefined : DENIALS[resource]?.(name);
+    if (denial !== undefined) {
+      const [subject, cause] = denial;
+      const decision = result.isByAcl ? 'an ACL denies' : 'no ACL allows';
+      notes?.push({
+        ...cause,
+        rule: `${decision} ${operation} on the ${subject} for ${principalText(connection.principal)}`,
+      });
+    }
     if (!result.isAllowed || this.#audit.logsAllowed())
       this.#audit.log(result, {
         client: connection,

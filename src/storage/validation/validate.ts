@@ -204,7 +204,7 @@ function problemOfHeader(batch: RecordBatch, { config, isClient, name }: Validat
 }
 
 function tooLarge(sizeInBytes: number, config: LogConfig, name: string): InvalidRecords {
-  const message = `a batch of ${sizeInBytes} bytes for ${name} exceeds max.message.bytes, ${config.maxMessageBytes}`;
+  const message = `max.message.bytes is ${config.maxMessageBytes}, and the batch for ${name} has ${sizeInBytes}`;
   return invalid('batch', ErrorCode.MESSAGE_TOO_LARGE, message);
 }
 

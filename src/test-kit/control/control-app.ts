@@ -29,6 +29,7 @@ export interface ControlAppOptions {
   readonly snapshotIdBase?: number;
   /** Whether the records of the main broker are a developer's. Those of a fork are copies. */
   readonly isKept?: boolean;
+  readonly clients?: KnownObjects['clients'];
 }
 
 const KEPT =
@@ -39,6 +40,7 @@ export function controlApp(broker: Subject, options: ControlAppOptions = {}): Ho
   const { token, logger = silentLogger, pendingWarnings = new Set<string>(), brokers = new Brokers(broker) } = options;
   const known: KnownObjects = {
     brokers,
+    clients: options.clients ?? (() => []),
     snapshots: new Ids('snapshot', options.snapshotIdBase),
     faults: new FaultIds(),
     waits: new Ids('wait'),

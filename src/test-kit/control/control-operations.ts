@@ -1,5 +1,7 @@
 /** The operations of the HTTP control API: methods of a test broker with their names, parameters and results. */
 import * as v from 'valibot';
+import { systemClock } from '../../base/index.ts';
+import { clientScreen } from '../../operations/admin/index.ts';
 import { clusterOperations } from './cluster-operations.ts';
 import { findingOperations } from './finding-operations.ts';
 import { MAIN_BROKER, type Subject } from './ids.ts';
@@ -199,10 +201,16 @@ const recordedRequest = named(
 
 const debugging: Operations = {
   explain: operation({
-    does: 'Explains the rebalances of a group',
-    needs: { group: text },
+    does: 'Explains the rebalances of a group, or without a group what each client does, is refused and waits for',
+    takes: { group: text },
     gives: { text },
-    run: (broker, { group }) => ({ text: broker.explain(group) }),
+    mayGive: { clients: listOf(anyJson('A client as `ottla explain --json` prints it')) },
+    run(broker, { group }, known) {
+      if (group !== undefined) return { text: broker.explain(group) };
+      if (broker !== known.brokers.find(MAIN_BROKER)) throw new Error('explain needs a group for a fork');
+      const clients = known.clients();
+      return { text: clientScreen(clients, systemClock.now()), clients };
+    },
   }),
   requests: operation({
     does: 'Returns the last requests with their answers',

@@ -2,6 +2,7 @@
 import { assert, systemClock, systemRandom } from '../../base/index.ts';
 import { HttpListener } from '../../adapters/http/index.ts';
 import { likeBroker } from '../../broker/index.ts';
+import { clientReports } from '../../operations/admin/index.ts';
 import type { ControlEndpoint } from '../../start/settings/index.ts';
 import type { ControlledPlan, RunningBrokers } from '../../start/launch/index.ts';
 import { imitationConfigs, ListenError } from '../../server/index.ts';
@@ -88,7 +89,8 @@ async function withControl(
   const brokers = new Brokers(controlled);
   const snapshotIdBase = SNAPSHOT_IDS + systemRandom.below(SNAPSHOT_IDS);
   const onTest = (name: string): void => void (kit.traffic.namedTest = name);
-  const options = { token, logger: settings.logger, pendingWarnings, brokers, snapshotIdBase, onTest, isKept };
+  const clients = () => clientReports(kit.traffic.findings.activity());
+  const options = { token, clients, logger: settings.logger, pendingWarnings, brokers, snapshotIdBase, onTest, isKept };
   const { hasTls, hasUsers, allowsPlainPasswords = false } = likeBroker(nodes.first.settings.config);
   const offersTls = token !== undefined && hasTls;
   const tls = offersTls ? nodes.current.forConsole.security({ ...listener, hasTls: true, hasUsers: false }) : undefined;

@@ -21,6 +21,7 @@ const finding = named(
     message: text,
     fix: text,
     count: whole,
+    at: orNull(text),
     client: orNull(object({ id: text, library: text })),
     evidence,
   }),

@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import type { ClientReport } from '../../operations/admin/index.ts';
 import type { Snapshot } from '../api/index.ts';
 import type { Brokers, FaultIds, Ids, Subject } from './ids.ts';
 import type { Continuation } from './predicates.ts';
@@ -6,6 +7,8 @@ import { about, closedObject, text, whole, type ObjectOf, type Properties, type 
 
 export interface KnownObjects {
   readonly brokers: Brokers;
+  /** Those of the main broker. */
+  readonly clients: () => readonly ClientReport[];
   readonly snapshots: Ids<Snapshot>;
   readonly faults: FaultIds;
   /** The waits that need the answers to their questions. */

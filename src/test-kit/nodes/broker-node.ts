@@ -22,6 +22,7 @@ import type { KitSettings } from './settings.ts';
 /** The hooks through which a test observes and disturbs its brokers. */
 export interface BrokerHooks extends Pick<BrokerControls, 'onGroupEvent' | 'usedProducerIds'> {
   interceptorOf(nodeId: number): Interceptor;
+  watchOf(nodeId: number): BrokerControls['watch'];
   diskFaultOf(nodeId: number): FaultHook;
   storeFaultOf(operation: StoreOperation): StoreFault | undefined;
 }
@@ -249,6 +250,7 @@ export class BrokerNode {
       objectStore: this.#options.objectStore,
       controls: {
         interceptor: process.gate(hooks.interceptorOf(this.nodeId)),
+        watch: hooks.watchOf(this.nodeId),
         onGroupEvent: hooks.onGroupEvent,
         usedProducerIds: hooks.usedProducerIds,
         keptPorts: this.#ports,

@@ -17,6 +17,7 @@ export const forkSettings = (settings: KitSettings): KitSettings => ({
   ...settings,
   isInMemory: true,
   isPreloaded: false,
+  isKept: false,
   brokers: settings.brokers.map((broker) => withPorts(broker, () => 0)),
   schemaRegistry: settings.schemaRegistry && { ...settings.schemaRegistry, port: 0 },
   proxy: settings.proxy && { ...settings.proxy, port: 0, advertisedUrl: undefined },

@@ -15,6 +15,10 @@ export function observedNodes(nodes: () => Nodes, faults: Faults): ObservedBroke
     image: () => nodes().latestImage,
     ready: () => nodes().ready(),
     current: () => nodes().current,
+    activity: () =>
+      nodes()
+        .brokers()
+        .map(({ forConsole }) => forConsole.activity()),
     logOf(nodeId, partition) {
       const broker = nodeOf(nodeId)?.broker;
       return broker && logOf(broker, partition);

@@ -4,7 +4,7 @@ import type { GroupEvent } from '../../groups/index.ts';
 import { surroundingRun, type SurroundingRun } from '../../start/launch/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import type { StoreFault, StoreOperation } from '../../adapters/object-store/index.ts';
-import type { Interceptor, RunRequest } from '../../server/index.ts';
+import { ClientWatch, MemoryBudget, WATCH_BYTES, type Interceptor, type RunRequest } from '../../server/index.ts';
 import type { Events } from '../faults/events.ts';
 import { Faults, type FaultsOptions } from '../faults/faults.ts';
 import { Counts, Exchange, Findings, GroupHistory, type Account } from '../../observing/index.ts';
@@ -59,6 +59,8 @@ export class Traffic implements BrokerHooks {
   readonly usedProducerIds: Set<number>;
   readonly #activity: Activity;
   readonly #observers: readonly Observer[];
+  readonly #budget: MemoryBudget;
+  readonly #watches = new Map<number, ClientWatch>();
   readonly #isCluster: boolean;
   /** Undefined without `--coverage`. */
   readonly #counts: Counts | undefined;
@@ -73,7 +75,11 @@ export class Traffic implements BrokerHooks {
     const countsFolder = settings.countsFolder ?? this.run?.countsFolder;
     this.#counts = countsFolder === undefined ? undefined : Counts.in(countsFolder);
     this.recorder = new Recorder(clock);
-    this.history = new GroupHistory(clock, config.get('group.initial.rebalance.delay.ms'));
+    this.#budget = new MemoryBudget(WATCH_BYTES, image);
+    // A test can ask for the history of a group that it has deleted.
+    const ofKeptBrokers = settings.isKept === true ? this.#budget : undefined;
+    const delayMs = config.get('group.initial.rebalance.delay.ms');
+    this.history = new GroupHistory(clock, delayMs, ofKeptBrokers ?? new MemoryBudget(WATCH_BYTES));
     this.returning = new ReturningClients(logger);
     this.emptyReads = new EmptyReads(image, logger);
     this.faults = new Faults({
@@ -95,7 +101,7 @@ export class Traffic implements BrokerHooks {
         if (doubt !== undefined) warn(logger, doubt.text);
       },
     });
-    this.findings = new Findings(observedNodes(nodes, this.faults), hunter?.checkOf);
+    this.findings = new Findings(observedNodes(nodes, this.faults), hunter?.checkOf, ofKeptBrokers);
     this.usedProducerIds = usedProducerIds;
     this.#activity = activity;
     this.#hunter = hunter;
@@ -118,6 +124,12 @@ export class Traffic implements BrokerHooks {
     this.findings.observation.groupChanged(event);
     this.#activity.changed();
   };
+
+  watchOf(nodeId: number): ClientWatch {
+    const create = (): ClientWatch =>
+      new ClientWatch(this.#budget, (...refusal) => this.findings.observation.refused(...refusal));
+    return this.#watches.getOrInsertComputed(nodeId, create);
+  }
 
   diskFaultOf(nodeId: number): FaultHook {
     return this.faults.ofDisk(nodeId);

@@ -159,10 +159,10 @@ export interface ClientRow {
   readonly software: string;
   readonly principal: string;
   readonly address: string;
-  readonly brokers: readonly number[];
   readonly connections: number;
-  readonly requests: number;
   readonly lastApi: string | null;
-  readonly lastMs: number | null;
-  readonly lastError: { readonly name: string; readonly api: string; readonly atMs: number } | null;
+  readonly lastMs: number;
+  readonly lastError: { readonly name: string; readonly atMs: number } | null;
+  /** The lines of `ottla explain`; null if the user may not see them. */
+  readonly facts: readonly (readonly [label: string, text: string])[] | null;
 }

@@ -27,5 +27,6 @@ export interface FindingRow {
   readonly message: string;
   readonly fix: string;
   readonly count: number;
+  readonly at: string | null;
   readonly client: { readonly id: string } | null;
 }

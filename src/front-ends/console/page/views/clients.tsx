@@ -42,7 +42,7 @@ const COLUMNS: readonly Column<ClientRow>[] = [
     title: 'Last request',
     style: 'extra',
     sort: ({ lastMs }) => lastMs,
-    cell: ({ lastApi, lastMs }) => (lastMs === null ? NONE : <TwoLines below={ago(lastMs)}>{lastApi}</TwoLines>),
+    cell: ({ lastApi, lastMs }) => <TwoLines below={ago(lastMs)}>{lastApi ?? NONE}</TwoLines>,
   },
   {
     title: 'Last error',
@@ -52,18 +52,48 @@ const COLUMNS: readonly Column<ClientRow>[] = [
       error === null ? (
         <span class="muted">none</span>
       ) : (
-        <TwoLines below={`${error.api}, ${ago(error.atMs)}`}>
+        <TwoLines below={ago(error.atMs)}>
           <span class="error-name">{error.name}</span>
         </TwoLines>
       ),
   },
 ];
 
+const keyOf = ({ clientId, software, principal, address }: ClientRow): string =>
+  JSON.stringify([clientId, software, principal, address]);
+
+const MAX_WITH_FACTS = 50;
+
+function Facts({ clients }: { readonly clients: readonly ClientRow[] }): JSX.Element {
+  const active = clients.filter(({ facts }) => facts?.length);
+  return (
+    <Card title="What clients write, read and wait for">
+      {clients[0]?.facts === null && <p class="inset muted">This needs the right Alter on the cluster.</p>}
+      {active.slice(0, MAX_WITH_FACTS).map((client) => (
+        <div class="inset" key={keyOf(client)}>
+          <strong>{client.clientId || 'no id'}</strong>
+          {client.facts?.map(([label, text]) => (
+            <div key={label + text}>
+              <span class={label === 'refused' || label === 'waits' ? 'error-name' : 'muted'}>{label}</span> {text}
+            </div>
+          ))}
+        </div>
+      ))}
+      {active.length > MAX_WITH_FACTS && <p class="inset muted">Use the filter for the other clients.</p>}
+    </Card>
+  );
+}
+
 export function ClientsPage(): JSX.Element {
   const clients = useCall('clients', {}, LIVE_MS);
   const [matches, { query }] = [useFilter(), useRoute()];
   const gap = useGap('clientsGap');
   const hasFindings = useCall('status', {}).data?.hasFindings;
+  const shown = (clients.data ?? []).filter(
+    ({ clientId, software, principal, address, lastError, facts }) =>
+      matches(clientId, software, principal, address, lastError?.name ?? '', ...(facts ?? []).flat()) &&
+      (lastError !== null || query['errors'] === undefined),
+  );
   const connected = clients.data?.filter(({ connections }) => connections > 0).length;
   return (
     <Page
@@ -72,7 +102,7 @@ export function ClientsPage(): JSX.Element {
         connected !== undefined && (
           <>
             <span>{counted(connected, 'client')} connected</span>
-            <span>requests and errors since the console was first opened</span>
+            {!hasFindings && <span>watched since the console was first opened, or with --control since the start</span>}
           </>
         )
       }
@@ -88,20 +118,12 @@ export function ClientsPage(): JSX.Element {
           {(all) => (
             <Table
               label="Clients"
-              rows={all
-                .filter(
-                  ({ clientId, software, principal, address, lastError }) =>
-                    matches(clientId, software, principal, address, lastError?.name ?? '') &&
-                    (lastError !== null || query['errors'] === undefined),
-                )
-                .sort(
-                  (one, other) =>
-                    Math.sign(other.connections) - Math.sign(one.connections) ||
-                    one.clientId.localeCompare(other.clientId),
-                )}
-              keyOf={({ clientId, software, principal, address }) =>
-                JSON.stringify([clientId, software, principal, address])
-              }
+              rows={shown.toSorted(
+                (one, other) =>
+                  Math.sign(other.connections) - Math.sign(one.connections) ||
+                  one.clientId.localeCompare(other.clientId),
+              )}
+              keyOf={keyOf}
               columns={COLUMNS}
               empty={
                 <None
@@ -115,6 +137,7 @@ export function ClientsPage(): JSX.Element {
           )}
         </Loaded>
       </Card>
+      <Facts clients={shown} />
     </Page>
   );
 }

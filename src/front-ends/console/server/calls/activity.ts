@@ -1,6 +1,8 @@
 /** What only Ottla's own brokers tell. They do not check rights for it, so a request of Kafka does that first. */
+import { systemClock } from '../../../../base/index.ts';
 import type { BrokerActivity } from '../../../../broker/index.ts';
 import { clusterRights, describeCluster } from '../../../../client/index.ts';
+import { clientReports, factLines } from '../../../../operations/admin/index.ts';
 import type { Handlers } from '../call.ts';
 import { readGroup } from '../group-kinds.ts';
 import { Refusal } from '../refusal.ts';
@@ -10,9 +12,6 @@ function activityOf({ target }: Session): Promise<readonly BrokerActivity[]> {
   if (target.activity !== undefined) return target.activity();
   throw new Refusal('off', 'No API of Kafka tells this. The console of `ottla start` and of a test broker shows it.');
 }
-
-const latest = <T>(items: readonly T[], timeOf: (item: T) => number | null | undefined): T =>
-  items.reduce((one, other) => ((timeOf(other) ?? 0) > (timeOf(one) ?? 0) ? other : one));
 
 export const activityCalls: Handlers<'rebalances' | 'clients' | 'clientsGap'> = {
   async rebalances(session, input) {
@@ -37,22 +36,23 @@ export const activityCalls: Handlers<'rebalances' | 'clients' | 'clientsGap'> = 
 
   async clients(session) {
     const activity = await activityOf(session);
-    if (!(await clusterRights(session.client))('Describe'))
-      throw new Refusal('denied', 'no ACL allows Describe on the cluster');
-    const connections = activity.flatMap(({ nodeId, connections }) => connections.map((each) => ({ ...each, nodeId })));
-    const clients = Map.groupBy(connections, ({ clientId, software, principal, address }) =>
-      JSON.stringify([clientId, software, principal, address]),
-    );
-    return [...clients.values()].map((all) => {
-      const { clientId, software, principal, address, lastApi, lastMs } = latest(all, (each) => each.lastMs);
-      const open = all.filter(({ isOpen }) => isOpen);
-      return {
-        ...{ clientId: clientId ?? '', software, principal, address, lastApi, lastMs },
-        brokers: [...new Set(open.map(({ nodeId }) => nodeId))],
-        connections: open.length,
-        requests: all.reduce((sum, { requests }) => sum + requests, 0),
-        lastError: latest(all, ({ lastError }) => lastError?.atMs).lastError,
-      };
+    const may = await clusterRights(session.client);
+    if (!may('Describe')) throw new Refusal('denied', 'no ACL allows Describe on the cluster');
+    return clientReports(activity).map((client) => {
+      const {
+        clientId,
+        software,
+        principal,
+        address,
+        connections,
+        lastApi,
+        lastMs,
+        refusals: [last],
+      } = client;
+      const lastError = last === undefined ? null : { name: last.error, atMs: last.lastMs };
+      // They name any topic and group. Who may change the ACLs can see those anyway.
+      const facts = may('Alter') ? factLines(client, systemClock.now()) : null;
+      return { clientId, software, principal, address, connections, lastApi, lastMs, lastError, facts };
     });
   },
 };
