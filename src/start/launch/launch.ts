@@ -91,7 +91,6 @@ export async function launch(
       testKit,
       startedMs: 0,
       collectsFindings: isDetached,
-      isSupervised: supervisor !== undefined,
     };
     const running = await run(plan, host);
     if (supervisor === undefined) storeRetention(plan);

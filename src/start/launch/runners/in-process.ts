@@ -10,7 +10,6 @@ import type { BrokerConfig } from '../../../config/index.ts';
 import { ownTarget } from '../../../front-ends/console/index.ts';
 import { exitWith } from '../../process/index.ts';
 import type { ContentsTarget } from '../../settings/index.ts';
-import { joinedDiagnosis } from './diagnosis.ts';
 import type { Host, Running } from './running.ts';
 import type { StartPlan } from '../plan/start-plan.ts';
 
@@ -32,17 +31,14 @@ export async function runInProcess(plan: StartPlan, host: Host): Promise<Running
     return { controllerPort: controller.port, hasProblem: candidate && (() => candidate.problem() !== undefined) };
   }
   const extras = { newClusterId, schemaRegistry, controllerListeners, remoteStorage };
-  const isAlone =
-    config.get('process.roles').includes('controller') &&
-    (voter ?? candidate) === undefined &&
-    controllerListeners.length === 0;
-  const observer = host.collectsFindings === true ? await host.testKit.diagnose(settings, isAlone) : undefined;
-  const broker = await startBroker(config, listeners, environment, metrics, { ...extras, candidate, observer });
+  const diagnosis = host.collectsFindings === true ? await host.testKit.diagnose(settings) : undefined;
+  const broker = await startBroker(config, listeners, environment, metrics, {
+    ...extras,
+    candidate,
+    observer: diagnosis,
+  });
   stopping.started(broker);
-  void observer?.started(broker);
-  const diagnosis =
-    observer &&
-    (isAlone || host.isSupervised === true ? observer : joinedDiagnosis(() => new Map([[broker.nodeId, observer]])));
+  diagnosis?.started(broker);
   const served = { brokers: [broker], registryPort: broker.schemaRegistryPort };
   return {
     ...served,

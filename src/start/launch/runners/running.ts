@@ -33,8 +33,6 @@ export interface Host {
   readonly testKit: TestKit;
   /** For nodes outside the test kit, which always does. */
   readonly collectsFindings?: boolean;
-  /** Whether this process is a broker of a local cluster. */
-  readonly isSupervised?: boolean;
 }
 
 export type Running = RunningBrokers | RunningController;
@@ -89,8 +87,7 @@ export interface TestKit {
     control: ControlEndpoint,
     contents: readonly Contents[],
   ): Promise<RunningBrokers>;
-  /** @param isAlone false for a broker of a cluster */
-  diagnose(settings: NodeSettings, isAlone: boolean): Promise<BrokerDiagnosis>;
+  diagnose(settings: NodeSettings): Promise<BrokerDiagnosis>;
   /** Rejects with ContentsError. */
   loadContents(target: ContentsTarget, contents: InitialContents, logger: Logger): Promise<void>;
   /** Runs a script of Apache Kafka against the target, whichever address its arguments have. */

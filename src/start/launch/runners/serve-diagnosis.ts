@@ -9,8 +9,9 @@ const LIMITS = { maxLength: 100_000, timeoutMs: 10_000 };
 export async function serveDiagnosis(diagnosis: Diagnosis): Promise<DiagnosisEndpoint> {
   const token = systemRandom.bytes(16).toString('hex');
   const answer = async (request: string): Promise<object> => {
-    const { group } = JSON.parse(request) as { readonly group?: string };
-    return group === undefined ? { findings: await diagnosis.findings() } : { lines: await diagnosis.explain(group) };
+    const { operation, group } = JSON.parse(request) as { readonly operation: string; readonly group?: string };
+    if (operation === 'findings') return { findings: await diagnosis.findings() };
+    return group === undefined ? { brokers: await diagnosis.activity() } : { lines: await diagnosis.explain(group) };
   };
   const port = await listenForLines(LIMITS, (line, connection) => {
     const request = afterToken(line, token);
