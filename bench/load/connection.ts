@@ -82,6 +82,11 @@ export class Connection {
     this.#socket.destroy();
   }
 
+  /** Closes without TIME_WAIT, so that many short connections do not use up the ports. */
+  reset(): void {
+    this.#socket.resetAndDestroy();
+  }
+
   #connectTcp({ host, port }: Target, opened: () => void): Socket {
     let target: Buffer = smallFrames;
     const onread = {

@@ -62,6 +62,7 @@ const LONG: Readonly<Record<string, readonly string[]>> = {
   debezium: ['--long'],
   'exactly-once': ['--long'],
   examples: ['--long'],
+  explain: ['--brokers', '1,3'],
   'kafka-scripts': ['--long'],
   failover: ['--long'],
   'first-test': ['--long'],

@@ -34,10 +34,11 @@ export const FIXES = {
     sarama: 'Read Errors(), send a failed record again, and raise Producer.Retry.Max.',
     other: 'Check the result of each send, and send a failed record again.',
   },
-  refusal: {
-    other:
-      'Change the record, or the config, topic or ACL that refuses it. Check the result of each send before the input is committed.',
-  },
+  size: { other: 'Send smaller records or batches, or raise max.message.bytes of the topic.' },
+  record: { other: 'Correct the record, or the config of the topic that refuses it.' },
+  missingTopic: { other: 'Correct the name of the topic, or create it.' },
+  producerConfig: { other: 'Correct the config of the producer.' },
+  acl: { other: 'Give the user the missing right with `ottla acls create`, or delete the ACL that denies it.' },
   sequences: {
     kafkajs: 'Await each send() before the next one, and create a new producer after one has rejected.',
     other: 'The library has used a sequence number twice. Upgrade it, and create a new producer after a failed send.',

@@ -4,6 +4,8 @@ import type { ClientFacts, ClientIdentity, Read, Refusal, WatchedClients, Write 
 
 /** Limit of the searches for a similar name, because each compares all topics. */
 const MAX_SEARCHES = 50;
+/** The long names of one project have much in common. */
+const MAX_EDITS = 3;
 
 export interface Wait {
   readonly kind: 'open transaction' | 'no partition' | 'already read' | 'began at the end' | 'no records';
@@ -49,7 +51,8 @@ export function clientReports(activities: readonly WatchedClients[]): ClientRepo
     hints.getOrInsertComputed(topic, () => {
       // Names that differ only in their numbers are usually meant.
       const others = topics.values().filter((name) => name.replace(/\d+/g, '') !== topic.replace(/\d+/g, ''));
-      const [similar] = hints.size < MAX_SEARCHES ? similarNames(topic, others) : [];
+      const [similar] =
+        hints.size < MAX_SEARCHES ? similarNames(topic, others, ({ length }) => Math.min(MAX_EDITS, length / 2.5)) : [];
       return similar === undefined ? '' : ` The topic ${similar} has a similar name.`;
     });
   const withRule = (refusal: Refusal): Refusal => {
