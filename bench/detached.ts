@@ -148,6 +148,7 @@ const WORKLOADS: Readonly<Record<string, (broker: Started) => Promise<number>>> 
     send(broker, 10_000, (groupId, committedOffset) =>
       frameOf(OffsetCommit.request, 8, groupId, {
         groupId,
+        memberId: '',
         topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, committedOffset, committedMetadata: null }] }],
       }),
     ),

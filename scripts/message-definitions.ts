@@ -156,8 +156,24 @@ const DEPARTURES: JsonField = {
     { name: 'ClientHost', type: 'string', versions: '0+' },
     { name: 'HasTimedOut', type: 'bool', versions: '0+' },
     { name: 'AgoMs', type: 'int64', versions: '0+' },
+    { name: 'Topics', type: '[]string', versions: '8+', taggedVersions: '8+', tag: 0, ignorable: true },
   ],
 };
+const WITH_COMMITS: JsonField = { ...WITH_DEPARTURES, name: 'WithCommits', tag: 15_001 };
+const COMMITS: JsonField = {
+  ...DEPARTURES,
+  name: 'Commits',
+  type: '[]Commit',
+  tag: 15_001,
+  fields: [
+    { name: 'Topic', type: 'string', versions: '0+' },
+    { name: 'Partition', type: 'int32', versions: '0+' },
+    { name: 'Offset', type: 'int64', versions: '0+' },
+    { name: 'AgoMs', type: 'int64', versions: '0+' },
+  ],
+};
+const ACTIVE_MS: JsonField = { ...WITH_DEPARTURES, name: 'ActiveMs', type: 'int64', tag: 15_002 };
+const QUIET_MS: JsonField = { ...WITH_FIRST_FETCHES, name: 'QuietMs', type: 'int64', tag: 15_001 };
 
 function addedFields(message: string, fields: readonly JsonField[]): readonly JsonField[] {
   const has = (field: string): boolean => fields.some(({ name }) => name === field);
@@ -167,9 +183,9 @@ function addedFields(message: string, fields: readonly JsonField[]): readonly Js
   if (message === 'PartitionRecord') return [COMPLETE_SINCE];
   if (message === 'DescribeLogDirsResponse' && has('LogDir')) return [STRAY_FOLDERS];
   if (message === 'ListOffsetsRequest' && has('ReplicaId')) return [WITH_FIRST_FETCHES];
-  if (message === 'ListOffsetsResponse' && has('PartitionIndex')) return [FIRST_FETCHES];
-  if (message === 'OffsetFetchRequest' && has('RequireStable')) return [WITH_DEPARTURES];
-  if (message === 'OffsetFetchResponse' && has('GroupId')) return [DEPARTURES];
+  if (message === 'ListOffsetsResponse' && has('PartitionIndex')) return [FIRST_FETCHES, QUIET_MS];
+  if (message === 'OffsetFetchRequest' && has('RequireStable')) return [WITH_DEPARTURES, WITH_COMMITS];
+  if (message === 'OffsetFetchResponse' && has('GroupId')) return [DEPARTURES, COMMITS, ACTIVE_MS];
   return message === 'TransactionLogValue' && has('PartitionIds') ? POSITIONS : [];
 }
 

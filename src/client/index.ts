@@ -37,6 +37,7 @@ export {
   deleteOffsets,
   offsetsInTransactions,
   type CommittedOffset,
+  commitHistory,
   type Departure,
 } from './admin/group-offsets.ts';
 export {

@@ -101,6 +101,7 @@ export function* topicsDeleted(step: Step, requestId: RequestId, { request }: Gr
         ? topics
         : [...topicsWithOffset(state)].flatMap((name) => byName(topics).get(name) ?? []);
     for (const { name, id } of candidates) {
+      step.soft.commits.forgetTopic(groupId, name);
       const stored = offsetsOf(state).flatMap((offsets) => offsets.get(name) ?? []);
       const isDeleted = (partition: number): boolean =>
         stored.every((partitions) => {

@@ -1,6 +1,7 @@
 /** The last members that each group has lost. Kafka's APIs show only the present ones, and so cannot tell a crash loop from a stop. */
 const MAX_GROUPS = 1_000;
 const MAX_PER_GROUP = 4;
+const MAX_TOPICS = 20;
 
 interface Member {
   readonly memberId: string;
@@ -12,14 +13,23 @@ interface Departure extends Member {
   /** False if it has left by itself. */
   readonly hasTimedOut: boolean;
   readonly atMs: number;
+  /** Its subscription, or the first topics of it. */
+  readonly topics: readonly string[];
 }
 
 export class Departures {
   /** In the order of their last change. */
   readonly #byGroup = new Map<string, readonly Departure[]>();
 
-  add(groupId: string, { memberId, clientId, clientHost }: Member, hasTimedOut: boolean, atMs: number): void {
-    const all = [{ memberId, clientId, clientHost, hasTimedOut, atMs }, ...(this.#byGroup.get(groupId) ?? [])];
+  add(
+    groupId: string,
+    { memberId, clientId, clientHost }: Member,
+    subscribed: Iterable<string>,
+    hasTimedOut: boolean,
+    atMs: number,
+  ): void {
+    const topics = Iterator.from(subscribed).take(MAX_TOPICS).toArray();
+    const all = [{ memberId, clientId, clientHost, hasTimedOut, atMs, topics }, ...(this.#byGroup.get(groupId) ?? [])];
     this.forget(groupId);
     this.#byGroup.set(groupId, all.slice(0, MAX_PER_GROUP));
     if (this.#byGroup.size > MAX_GROUPS) this.forget(this.#byGroup.keys().next().value ?? '');

@@ -102,6 +102,7 @@ export interface OffsetFetchOfGroup {
   readonly topics: readonly OffsetFetchTopic[] | null;
   readonly requireStable: boolean;
   readonly withDepartures?: boolean;
+  readonly withCommits?: boolean;
 }
 
 export interface OffsetFetchTopic {

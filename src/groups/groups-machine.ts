@@ -33,12 +33,11 @@ export type GroupsMachine = SlicedMachine<Groups, GroupsSoftState, GroupRequest,
  * rebalance.
  */
 export function groupsMachine(config: GroupsConfig, environment: GroupsEnvironment): GroupsMachine {
-  const outcome = (step: Step): Outcome<GroupReply, GroupRecord, never, GroupEvent> => ({
-    records: step.records,
-    replies: step.replies,
-    events: [...step.soft.events.splice(0), ...modernGroupEvents(step)],
-    wakeAt: step.soft.deadlines.next() ?? Infinity,
-  });
+  const outcome = (step: Step): Outcome<GroupReply, GroupRecord, never, GroupEvent> => {
+    const events = [...step.soft.events.splice(0), ...modernGroupEvents(step)];
+    for (const event of events) step.soft.commits.changed(event, step.elapsed);
+    return { records: step.records, replies: step.replies, events, wakeAt: step.soft.deadlines.next() ?? Infinity };
+  };
   return {
     hard: () => ({ groups: new Map(), transactions: new Map() }),
 

@@ -9,6 +9,7 @@ import type { GroupApi, GroupApis, GroupReply, GroupsConfig, GroupsEnvironment }
 import type { Groups } from './group-state.ts';
 import type { Group, GroupType } from './group.ts';
 import type { ModernDue, ModernGroup, ModernSoftState } from './modern/modern-group.ts';
+import { CommitHistory } from './offsets/commit-history.ts';
 
 /** The deadlines of the group coordinator. */
 export type Due = ClassicGroupDue | ModernDue | { readonly kind: 'expiry' };
@@ -25,6 +26,7 @@ export interface GroupsSoftState {
   /** Unpublished events of classic groups; loading a group can also add events. */
   readonly events: GroupEvent[];
   readonly departures: Departures;
+  readonly commits: CommitHistory;
 }
 
 export function emptySoft(): GroupsSoftState {
@@ -35,6 +37,7 @@ export function emptySoft(): GroupsSoftState {
     expiry: deadline({ kind: 'expiry' }),
     events: [],
     departures: new Departures(),
+    commits: new CommitHistory(),
   };
 }
 

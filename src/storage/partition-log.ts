@@ -118,6 +118,11 @@ export class PartitionLog {
     return this.#state.localStartOffset;
   }
 
+  /** When the log was last written, by the clock of its file system. */
+  get modifiedMs(): number {
+    return this.#state.segments.active.modifiedMs;
+  }
+
   /** The offset that the next record will get. */
   get logEndOffset(): number {
     return this.#state.logEndOffset;

@@ -179,9 +179,9 @@ function inOneDirectory(answer: Fields, prefix: string): Fields {
 
 function normalStruct(shape: Shape, path: string, value: Fields, symbols: Symbols): unknown {
   return Object.fromEntries(
-    // Ottla's own tagged field is not sent while it is empty.
+    // Ottla's own tagged fields are not sent unless Ottla's client asks for them.
     Object.entries(shape)
-      .filter(([name]) => name !== 'departures' || (value[name] as unknown[]).length > 0)
+      .filter(([name]) => !['departures', 'commits', 'activeMs', 'quietMs'].includes(name))
       .map(([name, field]) => [name, normalField(field, name, `${path}.${name}`, value[name], symbols)]),
   );
 }

@@ -85,10 +85,10 @@ function unsetOwnFields(value: unknown): void {
   if ('dataEpoch' in value) value.dataEpoch = -1;
   if ('stateId' in value) value.stateId = 'snapshotEpoch' in value ? 0 : -1;
   if ('strayFolders' in value) value.strayFolders = [];
-  if ('firstFetches' in value) value.firstFetches = [];
+  if ('firstFetches' in value) Object.assign(value, { firstFetches: [], quietMs: 0 });
   if ('withFirstFetches' in value) value.withFirstFetches = false;
-  if ('departures' in value) value.departures = [];
-  if ('withDepartures' in value) value.withDepartures = false;
+  if ('departures' in value) Object.assign(value, { departures: [], commits: [], activeMs: 0 });
+  if ('withDepartures' in value) Object.assign(value, { withDepartures: false, withCommits: false });
   if ('completeSinceEpoch' in value) value.completeSinceEpoch = 0;
   if ('positionsTopicId' in value) Object.assign(value, { positionsTopicId: ZERO_UUID, positions: [] });
   for (const field of Object.values(value)) unsetOwnFields(field);

@@ -21,11 +21,11 @@ export const DIALOG_TASKS: readonly Task[] = [
       await transaction.sendOffsets({ consumerGroupId: 'bookkeeper', topics });
       await visitor.open('transactions');
       await visitor.click('Abort');
-      await visitor.sees('This aborts up to 7 records in ledger-0.');
+      await visitor.sees('This aborts 7 records in ledger-0.');
       await visitor.sees('It holds offsets of the group bookkeeper');
       await write(146);
       await visitor.submit(CHANGED);
-      await visitor.sees('up to 153 records in ledger-0, and all that its producer writes until then');
+      await visitor.sees('aborts 153 records in ledger-0, and all that its producer writes until then');
       await visitor.submit('Aborted booking.');
       await producer.disconnect();
     },

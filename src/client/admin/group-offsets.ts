@@ -132,6 +132,22 @@ async function fetchOffsets(
   });
 }
 
+/** For how long the group has had members, and when its offsets have moved since. Only Ottla's brokers tell that. */
+export async function commitHistory(
+  client: Client,
+  groupId: string,
+): Promise<Pick<OffsetFetchResponse['groups'][number], 'activeMs' | 'commits'>> {
+  const { groups } = await client.toCoordinator(
+    'group',
+    groupId,
+    OffsetFetch,
+    (version) =>
+      version < BATCHED_VERSION ? { groupId, topics: [] } : { groups: [{ groupId, topics: [] }], withCommits: true },
+    { ...WITH_NAMES, errorCodeOf: ({ groups, errorCode }) => groups[0]?.errorCode ?? errorCode },
+  );
+  return groups[0] ?? { activeMs: 0, commits: [] };
+}
+
 /** Those of the partitions for which an open transaction holds an offset of the group. */
 export async function offsetsInTransactions(
   client: Client,

@@ -45,10 +45,13 @@ export const isolationLevel = (isolation: Isolation | undefined): number => (iso
 export interface ListedOffset extends PartitionOffset, Outcome {
   readonly timestamp: number;
   readonly leaderEpoch: number;
+  /** The time since the last write to the partition. Only Ottla's brokers tell it, with `withFirstFetches`. */
+  readonly quietMs?: number;
 }
 
 export interface ListOffsetsOptions extends CallOptions, Pick<SendOptions, 'lane'> {
   readonly isolation?: Isolation | undefined;
+  readonly withFirstFetches?: true | undefined;
 }
 
 /** Returns the offsets in the order of `partitions`; -1 if no record is as late as the given time. */
@@ -58,21 +61,21 @@ export async function listOffsets(
   at: OffsetSpec,
   options: ListOffsetsOptions = {},
 ): Promise<ListedOffset[]> {
-  const query = { isolation: options.isolation, lane: options.lane, timeoutMs: client.requestTimeoutMs };
+  const { isolation, lane, withFirstFetches } = options;
+  const query = { isolation, lane, withFirstFetches, timeoutMs: client.requestTimeoutMs };
   const results = await client.toLeaders(partitions, (send, share) => listOffsetsFrom(send, share, at, query), options);
   return results.map((result, index) => {
     const { topic, partition } = partitions[index] as TopicPartition;
     if (isKafkaError(result)) return { topic, partition, offset: -1, timestamp: -1, leaderEpoch: -1, error: result };
-    const { offset, timestamp, leaderEpoch } = result;
-    return { topic, partition, offset, timestamp, leaderEpoch, error: undefined };
+    const { offset, timestamp, leaderEpoch, quietMs } = result;
+    return { topic, partition, offset, timestamp, leaderEpoch, ...(withFirstFetches && { quietMs }), error: undefined };
   });
 }
 
 type ListedPart = ListOffsetsResponse['topics'][number]['partitions'][number];
 
-interface BrokerQuery extends Pick<ListOffsetsOptions, 'isolation' | 'lane'> {
+interface BrokerQuery extends Pick<ListOffsetsOptions, 'isolation' | 'lane' | 'withFirstFetches'> {
   readonly timeoutMs: number;
-  readonly withFirstFetches?: true;
   /** Sends Kafka's debugging replica id, which followers answer too. */
   readonly ofAnyReplica?: true;
   /** A broker that has another leader epoch for the partition returns an error (KIP-320). */

@@ -20,7 +20,7 @@ export function restartSession(step: Step, member: Member, timeoutMs = member.se
 
 /** Removes the member and answers its pending requests with an error, so that a live client rejoins. */
 export function removeMember(step: Step, group: ClassicGroup, member: Member, { hasTimedOut = false } = {}): void {
-  step.soft.departures.add(group.groupId, member, hasTimedOut, step.elapsed);
+  step.soft.departures.add(group.groupId, member, group.subscribedTopics ?? [], hasTimedOut, step.elapsed);
   step.soft.deadlines.cancel(member.session);
   answerJoin(step, group, member, joinError(ErrorCode.UNKNOWN_MEMBER_ID));
   rejectSync(step, member, ErrorCode.UNKNOWN_MEMBER_ID);

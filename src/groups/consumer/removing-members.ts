@@ -23,7 +23,13 @@ export function fenceMembers(
   if (leaving.length === 0) return;
   change.onApply(() => {
     for (const member of leaving)
-      step.soft.departures.add(groupId, member, reason.kind === 'membersTimedOut', step.elapsed);
+      step.soft.departures.add(
+        groupId,
+        member,
+        member.subscribedTopicNames,
+        reason.kind === 'membersTimedOut',
+        step.elapsed,
+      );
   });
   const leavingIds = new Set(leaving.map(({ memberId }) => memberId));
   const left = [...group.members.values()].filter(({ memberId }) => !leavingIds.has(memberId));

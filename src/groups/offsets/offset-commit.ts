@@ -37,10 +37,18 @@ interface Offset {
   readonly partition: Topic['partitions'][number];
 }
 
-function commit(step: Step, { groupId, retentionTimeMs }: OffsetCommitRequest, offset: Offset): number {
+function commit(step: Step, request: OffsetCommitRequest, offset: Offset): number {
+  const { groupId, retentionTimeMs, generationIdOrMemberEpoch } = request;
   const { name: topic, topicId, partition } = offset;
   const value = offsetCommitValue(step, partition, { topicId, retentionTimeMs });
   if (typeof value === 'number') return value;
+  if (generationIdOrMemberEpoch >= 0)
+    step.soft.commits.add(groupId, {
+      topic,
+      partition: partition.partitionIndex,
+      offset: value.offset,
+      atMs: step.elapsed,
+    });
   step.records.push({ type: 'offsetCommit', groupId, topic, partition: partition.partitionIndex, value });
   return ErrorCode.NONE;
 }

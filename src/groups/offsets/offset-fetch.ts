@@ -32,6 +32,7 @@ export function offsetFetch(step: Step, requestId: RequestId, { request }: Group
         : topics.map((topic) => requestedTopic(step, group, topic, pending)),
     errorCode: ErrorCode.NONE,
     ...(request.withDepartures && { departures: step.soft.departures.of(groupId, step.elapsed) }),
+    ...(request.withCommits && step.soft.commits.of(groupId, step.elapsed)),
   });
 }
 

@@ -60,6 +60,8 @@ function commit(
   if (typeof value === 'number') return value;
   const { producerId, producerEpoch, groupId } = request;
   const { partitionIndex } = partition;
+  if (step.find(groupId)?.isEmpty === false)
+    step.soft.commits.add(groupId, { topic, partition: partitionIndex, offset: value.offset, atMs: step.elapsed });
   step.records.push({
     type: 'pendingOffset',
     producerId,

@@ -6,7 +6,7 @@ export {
   type RangeCount,
   type RecordCount,
 } from './counting/record-counter.ts';
-export { storedRecords, storedText, storedTotal } from './counting/stored-records.ts';
+export { logRanges, storedRecords, storedText, storedTotal } from './counting/stored-records.ts';
 export { originOf, reasonOf } from './dead-letters/headers.ts';
 export { recordCheckOf } from './dead-letters/record-size.ts';
 export { NO_ORIGIN, SAME_ORIGINAL, sendBack } from './dead-letters/send-back.ts';

@@ -40,9 +40,9 @@ export class FirstFetches {
   readonly #byTopic = new Map<string, Map<number, Map<ConnectionContext, Reading>>>();
   /** For each log, the offsets at which closed connections have read, the latest first. */
   readonly #endings = new WeakMap<object, readonly (FirstFetch & { readonly count: number })[]>();
-  readonly #clock: Pick<Clock, 'elapsed'>;
+  readonly #clock: Pick<Clock, 'elapsed' | 'now'>;
 
-  constructor(replicas: Pick<Replicas, 'hosts' | 'leader'>, clock: Pick<Clock, 'elapsed'>) {
+  constructor(replicas: Pick<Replicas, 'hosts' | 'leader'>, clock: Pick<Clock, 'elapsed' | 'now'>) {
     this.#replicas = replicas;
     this.#clock = clock;
   }
@@ -60,6 +60,12 @@ export class FirstFetches {
       ]),
       ...endings.filter(({ count }) => count >= MIN_ENDINGS),
     ];
+  }
+
+  /** The time since the last write to the partition, which the timestamps of records do not prove. */
+  quietMs(topic: string, partition: number): number {
+    const led = this.#replicas.leader(topic, partition);
+    return typeof led === 'number' ? 0 : Math.max(0, Math.round(this.#clock.now() - led.log.modifiedMs));
   }
 
   /** Runs for every fetch of a consumer. */

@@ -12,7 +12,8 @@
  *   epoch of its last record, by which brokers find the most complete replica. Only replica id -2 gets an answer there.
  * - Unlike in Apache Kafka, replica id -2 gets CORRUPT_MESSAGE beside the earliest offset once a read has found damage in the log.
  *   `ottla cluster health` uses this.
- * - With Ottla's own field `withFirstFetches`, the response says where the connected consumers began to read.
+ * - With Ottla's own field `withFirstFetches`, the response says where the connected consumers began to read, and for a
+ *   time also how long ago the partition was last written.
  */
 import {
   readCurrentLog,
@@ -98,6 +99,7 @@ function* listing(
       seen.add(key);
     }
   }
+  const asksForTime = topics.some(({ partitions }) => partitions.some(({ timestamp }) => timestamp >= 0));
   // Each partition is returned only once, even if the request names it several times.
   const answers = new Map<string, Map<number, Answer>>();
   // Searches in remote storage run at the same time, and so share the timeout of the request (KIP-1075).
@@ -138,6 +140,7 @@ function* listing(
         partitionIndex,
         ...answer,
         ...(withFirstFetches && { firstFetches: firstFetches.of(name, partitionIndex) }),
+        ...(withFirstFetches && asksForTime && { quietMs: firstFetches.quietMs(name, partitionIndex) }),
       })),
     })),
   };

@@ -80,7 +80,7 @@ const errorForConsumer = (errorCode: number): number =>
 async function fetchGroup(
   { groups, existing }: Source,
   { groupId, memberId, memberEpoch, topics }: Group,
-  { requireStable, withDepartures }: OffsetFetchRequest,
+  { requireStable, withDepartures, withCommits }: OffsetFetchRequest,
   context: RequestContext,
 ): Promise<GroupAnswer> {
   const byId = context.version >= FIRST_BY_TOPIC_ID;
@@ -98,7 +98,7 @@ async function fetchGroup(
   const answer = await groups.request(
     'offsetFetch',
     groupId,
-    { groupId, memberId, memberEpoch, topics: wanted ?? null, requireStable, withDepartures },
+    { groupId, memberId, memberEpoch, topics: wanted ?? null, requireStable, withDepartures, withCommits },
     context,
   );
   if (typeof answer === 'number') return { groupId, errorCode: errorForConsumer(answer), topics: [] };

@@ -248,8 +248,14 @@ const offsetFetchGuard = ({ image }: Services): Guard =>
           ...(reply.groups ?? []).map((group, i) => {
             const requested = groups[i];
             if ((group.errorCode ?? ErrorCode.NONE) !== ErrorCode.NONE) return group;
+            const maySee = (topic: string): boolean => rights.includes('Describe', 'Topic', topic);
+            const shown = {
+              ...group,
+              departures: group.departures?.map((each) => ({ ...each, topics: each.topics?.filter(maySee) })),
+              commits: group.commits?.filter(({ topic }) => maySee(topic)),
+            };
             if (requested?.topics !== null)
-              return { ...group, topics: [...group.topics, ...(hidden[i]?.topics ?? [])] };
+              return { ...shown, topics: [...group.topics, ...(hidden[i]?.topics ?? [])] };
             const isShown = ({
               name,
               topicId,
@@ -258,7 +264,7 @@ const offsetFetchGuard = ({ image }: Services): Guard =>
               readonly topicId?: string | undefined;
             }): boolean =>
               rights.includes('Describe', 'Topic', name || (existing.byId(topicId ?? ZERO_UUID)?.name ?? ''));
-            return { ...group, topics: group.topics.filter(isShown) };
+            return { ...shown, topics: group.topics.filter(isShown) };
           }),
           ...refused(
             denied.map((group) => ({ ...group, topics: [] })),

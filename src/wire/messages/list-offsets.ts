@@ -47,6 +47,7 @@ export const ListOffsetsResponse = message(
           .since(6)
           .tagged(15000)
           .ignorable(),
+        quietMs: int64().since(6).tagged(15001).ignorable(),
       }),
     }),
   }),

@@ -29,6 +29,7 @@ export const OffsetFetchRequest = message(
     }).since(8),
     requireStable: bool().since(7).default(false),
     withDepartures: bool().since(8).tagged(15000).ignorable(),
+    withCommits: bool().since(8).tagged(15001).ignorable(),
   }),
 );
 export type OffsetFetchRequest = Infer<typeof OffsetFetchRequest>;
@@ -69,9 +70,19 @@ export const OffsetFetchResponse = message(
         clientHost: string(),
         hasTimedOut: bool(),
         agoMs: int64(),
+        topics: array(string()).tagged(0).ignorable(),
       })
         .tagged(15000)
         .ignorable(),
+      commits: array({
+        topic: string(),
+        partition: int32(),
+        offset: int64(),
+        agoMs: int64(),
+      })
+        .tagged(15001)
+        .ignorable(),
+      activeMs: int64().tagged(15002).ignorable(),
     }).since(8),
   }),
 );

@@ -140,9 +140,11 @@ interface LimitValue {
 }
 
 function limitsOf(shape: Shape, version: number, value: Fields, above: string): LimitValue[] {
-  // Apache Kafka does not have the field `withDepartures`.
+  // Apache Kafka does not have the fields `withDepartures` and `withCommits`.
   return Object.entries(shape)
-    .filter(([name, { spec }]) => version >= spec.since && version <= spec.until && name !== 'withDepartures')
+    .filter(
+      ([name, { spec }]) => version >= spec.since && version <= spec.until && !/^with(Departures|Commits)$/.test(name),
+    )
     .flatMap(([name, field]) => {
       const label = above === '' ? name : `${above}.${name}`;
       return limitsOfField(field, version, value[name], label).map((each) => ({ ...each, path: [name, ...each.path] }));

@@ -6,7 +6,7 @@ const MIN_PAUSES = 2;
 /** Kafka's default of `max.poll.interval.ms`. */
 export const MAX_POLL_INTERVAL_MS = 300_000;
 
-interface Pause {
+export interface Pause {
   /** For how long the partition had lag before the commit. */
   readonly ms: number;
   /** How many records the commit has passed; undefined if the beginning of the pause was not seen. */

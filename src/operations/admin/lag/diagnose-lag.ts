@@ -23,6 +23,7 @@ import {
 } from './lag-causes.ts';
 import type { LagWatch } from './lag-watch.ts';
 import { nextRecords } from './next-records.ts';
+import { recall } from './recall.ts';
 import { verdictOf, type Verdict } from './verdict.ts';
 
 export type LagDiagnosis = Verdict & {
@@ -63,6 +64,7 @@ export async function diagnoseLag(
     unchecked.push(`Only the ${MAX_READ} partitions with the most lag have a lag as time.`);
   const problems = await readNext(client, lagging.slice(0, MAX_READ), bounds, watch, READ_MS);
   for (const message of problems.slice(0, 1)) unchecked.push(`The lag as time is unknown: ${message}.`);
+  await recall(client, group, examine(group, bounds, watch, []), watch);
   const held = await heldOffsets(client, group, watch);
   const unnamed = examine(group, bounds, watch, held);
   const firsts = unnamed.flatMap(({ topic, partition, transaction }) =>
@@ -121,6 +123,8 @@ export async function judgeGroups(
           ((group.members.length > 0 || each.silent !== undefined) && unread-- > 0)),
     );
     if (doubtful.length > 0) await readNext(client, doubtful, bounds, watch, deadline.leftMs);
+    if (lagging.length > 0 && group.members.length > 0)
+      await recall(client, group, examine(group, bounds, watch, []), watch);
   }
   const held = await Promise.all(waiting.map(({ group, watch }) => heldOffsets(client, group, watch)));
   return new Map(

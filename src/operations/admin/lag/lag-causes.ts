@@ -1,5 +1,5 @@
 /** The rules that name the cause of a lag. */
-import { counted } from '../../../base/index.ts';
+import { counted, listed } from '../../../base/index.ts';
 import { partitionName, type Departure, type PartitionOffset } from '../../../client/index.ts';
 import type { MemberClient } from './beginnings.ts';
 import { firstUnreadOffset, type GroupLag, type PartitionLag } from './lag.ts';
@@ -100,8 +100,9 @@ export function causesOf(group: GroupLag, partitions: readonly ExaminedPartition
   // Nothing shows in which of several partitions a consumer crashes.
   const only = behind.length === 1 ? behind[0] : undefined;
   const atOnly = (cause: LagCause): LagCause => (only === undefined ? cause : { ...cause, record: nextPlace(only) });
-  const waiting = behind.flatMap((each) => waitingCause(group, each, watch) ?? []);
-  const explained = new Set(waiting.flatMap(({ record }) => (record === undefined ? [] : partitionName(record))));
+  const ofPartitions = behind.flatMap((each) => waitingCause(group, each, watch) ?? []);
+  const explained = new Set(ofPartitions.flatMap(({ record }) => (record === undefined ? [] : partitionName(record))));
+  const waiting = [...Map.groupBy(ofPartitions, (each) => each.memberId ?? each).values()].map(joinedCause);
   const hot = [...Map.groupBy(partitions, ({ topic }) => topic).values()].flatMap(
     (all) => hotCause(all, explained, watch) ?? [],
   );
@@ -115,6 +116,33 @@ export function causesOf(group: GroupLag, partitions: readonly ExaminedPartition
     ...partitions.flatMap((each) => deletedRecords(group, each)),
     ...partitions.flatMap(beyondTheEnd),
   ];
+}
+
+/** A cause in one partition. */
+interface WaitingCause extends LagCause {
+  /** Set if this member or former member is stuck. */
+  readonly memberId?: string;
+  /** What was seen of it, as a sentence without its end. */
+  readonly finding?: string;
+  /** Whether it has fetched the record again and again. */
+  readonly repeats?: boolean;
+}
+
+const MAX_NAMED = 5;
+
+/** A member that hangs on one record stands in all its partitions. Unless it repeats a single offset, nothing shows which has the record. */
+function joinedCause(all: readonly WaitingCause[]): LagCause {
+  const repeated = all.filter(({ repeats }) => repeats);
+  const candidates = repeated.length > 0 ? repeated : all;
+  const { kind, text, finding, record } = candidates[0] as WaitingCause;
+  if (candidates.length === 1) return { kind, text, ...(record && { record }) };
+  const places = candidates.flatMap((each) =>
+    each.record ? `${partitionName(each.record)} at offset ${each.record.offset}` : [],
+  );
+  return {
+    kind: candidates.some((each) => each.kind === 'stuck') ? 'stuck' : kind,
+    text: `${finding}. It stands in ${listed(places, MAX_NAMED)}. One record can hold up all of these, and only the consumer's log tells which.`,
+  };
 }
 
 const isStuck = ({ kind }: LagCause): boolean => kind === 'stuck' || kind === 'no commit';
@@ -150,7 +178,7 @@ function rebalanceLoop({ rebalances, watchedMs, rebalancingMs }: LagWatch): LagC
   return finding === false ? [] : [{ kind: 'rebalance loop', text: `${finding} ${advice}` }];
 }
 
-function waitingCause(group: GroupLag, each: ExaminedPartition, watch: LagWatch): LagCause | undefined {
+function waitingCause(group: GroupLag, each: ExaminedPartition, watch: LagWatch): WaitingCause | undefined {
   const { topic, partition, transaction, member, committed } = each;
   if (transaction !== undefined) {
     const { name, offset } = transaction;
@@ -158,13 +186,16 @@ function waitingCause(group: GroupLag, each: ExaminedPartition, watch: LagWatch)
     return { kind: 'open transaction', text, record: { topic, partition, offset } };
   }
   const record = nextPlace(each);
-  const stuck = (finding: string): LagCause => ({
+  const stuck = (memberId: string, finding: string, repeats = false): WaitingCause => ({
+    memberId,
+    finding,
+    repeats,
     kind: committed === undefined ? 'no commit' : 'stuck',
     text: `${finding}. It may be stuck on the record at offset ${record.offset}, or on a later one of the same poll.`,
     record,
   });
   const ofFormer = isRecent(group, each) || watch.hasOutsideCommits ? undefined : formerMemberFinding(group, each);
-  if (ofFormer !== undefined) return stuck(ofFormer);
+  if (ofFormer !== undefined) return stuck('former member', ofFormer);
   const standsMs = Math.min(watch.standsForMs(each), watch.freeForMs(each));
   if (standsMs < stuckMsOf(group)) return undefined;
   if (each.holder !== undefined) {
@@ -180,8 +211,10 @@ function waitingCause(group: GroupLag, each: ExaminedPartition, watch: LagWatch)
     !each.mayBeIdle && Math.min(standsMs, watch.unoccupiedForMs(each)) >= patienceMsOf(group, each, watch);
   if (!repeats && !isOverdue) return undefined;
   return stuck(
+    member.memberId,
     `${nameOf(member)} has committed nothing in ${partitionName(each)} ` +
       `for at least ${durationText(standsMs)}${repeats ? `, and fetches offset ${each.repeated} again and again` : ''}`,
+    repeats,
   );
 }
 

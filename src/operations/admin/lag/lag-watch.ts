@@ -1,6 +1,6 @@
 import { partitionName, type TopicPartition } from '../../../client/index.ts';
 import type { GroupLag, PartitionLag } from './lag.ts';
-import { CommitRhythm } from './commit-rhythm.ts';
+import { CommitRhythm, type Pause } from './commit-rhythm.ts';
 import type { NextRecord } from './next-records.ts';
 import { isRebalancing, RebalanceHistory } from './rebalance-history.ts';
 
@@ -30,11 +30,11 @@ interface PartitionState {
   readonly end: number | undefined;
   readonly memberId: string | undefined;
   /** Since then the partition has had members, lag and this offset. */
-  readonly standsSinceMs: number | undefined;
+  standsSinceMs: number | undefined;
   /** Whether the watch has seen the moment at which that began. */
   readonly isSinceSeen: boolean;
   /** The records that its member can be working on: those of all its partitions, without later arrivals. */
-  readonly work: number;
+  work: number;
   /** When it last had no lag. */
   readonly clearMs: number;
   readonly commits: readonly Commit[];
@@ -42,6 +42,7 @@ interface PartitionState {
   reading: Reading | undefined;
   /** When it was last seen to wait for an open transaction. */
   blockedMs: number | undefined;
+  hasRecalled: boolean;
 }
 
 /** Records per second. */
@@ -52,7 +53,7 @@ export interface Pace {
 
 /** Remembers how a group has changed. Kafka's APIs tell only its present state. */
 export class LagWatch {
-  readonly rhythm = new CommitRhythm();
+  rhythm = new CommitRhythm();
   /** By member id: when it last committed a large amount of work in any partition. */
   #busyAt = new Map<string, number>();
   #firstMs: number | undefined;
@@ -96,9 +97,8 @@ export class LagWatch {
       const passed = old?.offset === undefined && offset !== undefined ? 1 : advance;
       if (isTimed && passed > 0) {
         const pauseMs = atMs - (old.standsSinceMs ?? lastMs);
-        this.rhythm.add({ ms: pauseMs, records: old.isSinceSeen ? passed : undefined, left: each.lag ?? 0 });
-        if (each.member !== undefined && (pauseMs >= MIN_WATCH_MS || (each.lag ?? 0) >= passed))
-          this.#busyAt.set(each.member.memberId, atMs);
+        const pause = { ms: pauseMs, records: old.isSinceSeen ? passed : undefined, left: each.lag ?? 0 };
+        this.#addPause(pause, passed, each.member?.memberId, atMs);
       }
       const same = old?.offset === offset ? old : undefined;
       // A lag of only transaction markers and aborted records is none, until the partition grows.
@@ -113,6 +113,7 @@ export class LagWatch {
         ...{ offset, end, commits, reading, blockedMs: same?.blockedMs },
         memberId: each.member?.memberId,
         work,
+        hasRecalled: same?.hasRecalled === true && same.standsSinceMs !== undefined,
         standsSinceMs: waiting > 0 && hasMembers ? (same?.standsSinceMs ?? atMs) : undefined,
         isSinceSeen: same?.standsSinceMs === undefined ? isTimed : same.isSinceSeen,
         clearMs: waiting === 0 && end !== undefined ? atMs : isNew ? -Infinity : (old?.clearMs ?? -Infinity),
@@ -122,6 +123,37 @@ export class LagWatch {
     this.#partitions = states;
     this.#rebalances.add(group, atMs);
     this.#rebalancesSinceMs = isRebalancing(group.state) ? (this.#rebalancesSinceMs ?? atMs) : undefined;
+  }
+
+  hasRecalled(partition: PartitionLag): boolean {
+    return this.#stateAt(partition)?.hasRecalled === true;
+  }
+
+  /**
+   * Takes over what the brokers know of the past. Their pauses replace those that were seen, so that all watches agree.
+   * @param standing with the time since they stand, and the records that had arrived by their last poll
+   */
+  recall(
+    standing: readonly (PartitionLag & { readonly agoMs: number; readonly work: number })[],
+    pauses: readonly (Pause & { readonly memberId: string | undefined; readonly agoMs: number })[],
+  ): void {
+    if (pauses.length > 0) this.rhythm = new CommitRhythm();
+    for (const each of pauses) this.#addPause(each, each.records ?? 1, each.memberId, this.#nowMs - each.agoMs);
+    for (const ofMember of Map.groupBy(standing, ({ member }) => member?.memberId).values()) {
+      const work = ofMember.reduce((sum, each) => sum + each.work, 0);
+      for (const each of ofMember) {
+        const state = this.#stateAt(each);
+        if (state?.standsSinceMs === undefined) continue;
+        state.standsSinceMs = Math.min(state.standsSinceMs, this.#nowMs - each.agoMs);
+        state.work = Math.min(state.work, work);
+        state.hasRecalled = true;
+      }
+    }
+  }
+
+  #addPause(pause: Pause, passed: number, memberId: string | undefined, atMs: number): void {
+    this.rhythm.add(pause);
+    if (memberId !== undefined && (pause.ms >= MIN_WATCH_MS || pause.left >= passed)) this.#busyAt.set(memberId, atMs);
   }
 
   get watchedMs(): number {

@@ -152,7 +152,11 @@ export async function groupLags(
     ...(offsets[index]?.offsets ?? []),
     ...ofShare.map((each) => ({ ...each, leaderEpoch: -1, metadata: '' })),
   ]);
-  const subscriptions = groups.map(({ members }, index) => topicsOfGroup(members, commits[index] ?? []));
+  const subscriptions = groups.map(({ members }, index) => {
+    const topics = topicsOfGroup(members, commits[index] ?? []);
+    // Only a former member tells the topics of a group that has never committed.
+    return topics.length > 0 || members.length > 0 ? topics : (offsets[index]?.departures?.[0]?.topics ?? []);
+  });
   const names = [...new Set(subscriptions.flat())];
   const described = topics ?? (names.length === 0 ? [] : await describeTopics(client, names));
   const partitionsOf = new Map(described.map(({ name, partitions }) => [name, partitions]));

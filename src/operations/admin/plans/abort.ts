@@ -9,6 +9,8 @@ import {
   COORDINATOR_TOPICS,
   describeProducers,
   describeTopics,
+  fetchRanges,
+  isKafkaError,
   listAvailableGroups,
   listOffsets,
   offsetsInTransactions,
@@ -17,6 +19,7 @@ import {
   type TopicPartition,
   type TransactionDescription,
 } from '../../../client/index.ts';
+import { batchesOf } from '../../../wire/records/index.ts';
 import { groupLags } from '../lag/lag.ts';
 import type { Change, Preview } from './change.ts';
 
@@ -55,6 +58,31 @@ export async function blocksOf(
       const records = offset < 0 || end === undefined ? null : Math.max(0, end - offset);
       return { ...each, offset, records, sequence: producer?.lastSequence };
     });
+}
+
+/** Counts the records of the transaction by their sequence numbers. Undefined where its first batch cannot be read. */
+async function ownRecords(client: Client, blocks: readonly Block[]): Promise<(number | undefined)[]> {
+  const lane = client.lane();
+  const counts: (number | undefined)[] = [];
+  try {
+    for (const { topic, partition, offset, sequence } of blocks) {
+      const first = offset < 0 ? [] : [{ topic, partition, offset, end: offset + 1 }];
+      const [records] = await client.toLeaders(
+        first,
+        async (send, share) =>
+          (await fetchRanges(send, share, { maxWaitMs: 0, partitionMaxBytes: 1 }, lane)).parts.map(
+            (part) => part.records,
+          ),
+        { timeoutMs: OFFSETS_MS },
+      );
+      const [batch] = !records || isKafkaError(records) ? [] : batchesOf(records);
+      const isKnown = batch?.baseOffset === offset && sequence !== undefined && sequence >= batch.baseSequence;
+      counts.push(isKnown ? sequence - batch.baseSequence + 1 : undefined);
+    }
+  } finally {
+    lane.close();
+  }
+  return counts;
 }
 
 const isOfOffsets = ({ topic }: TopicPartition): boolean => topic === COORDINATOR_TOPICS.group;
@@ -110,12 +138,10 @@ export async function planAbort(
   const hasGrown = earlier !== undefined && written !== earlier.written;
   // A transaction with a running producer has more records at each confirmation.
   const isWritten = earlier?.isWritten === true || hasGrown;
-  const records = blocks.some((each) => each.records === null)
-    ? 'an unknown number of records'
-    : `up to ${counted(
-        blocks.reduce((sum, each) => sum + (each.records ?? 0), 0),
-        'record',
-      )}`;
+  const counts = await ownRecords(client, blocks);
+  const total = counts.reduce<number>((sum, own, at) => sum + (own ?? blocks[at]?.records ?? NaN), 0);
+  const limit = counts.includes(undefined) ? 'up to ' : '';
+  const records = Number.isNaN(total) ? 'an unknown number of records' : `${limit}${counted(total, 'record')}`;
   const places = blocks.length > MAX_NAMED ? counted(blocks.length, 'partition') : blocks.map(partitionName).join(', ');
   const effects = [
     `This aborts ${blocks.length === 0 ? 'no records' : `${records} in ${places}`}${isWritten ? ', and all that its producer writes until then' : ''}.`,
