@@ -36,7 +36,7 @@ const avro = (...more: readonly object[]): string =>
 async function createTopic(visitor: Visitor, name: string): Promise<void> {
   await visitor.open('topics');
   await visitor.click('New topic');
-  await visitor.fill({ Name: name, Partitions: '3', Replicas: '1', Retention: { choose: 'Forever' } });
+  await visitor.fill({ Name: name, Partitions: '3', Replicas: '1', Retention: 'Forever' });
   await visitor.submit(`Created ${name}.`);
   await visitor.sees('No records');
 }

@@ -1,8 +1,8 @@
 /** The flags of `ottla consume` that it shares with the search of the console. */
 import { InvalidArgumentError } from 'commander';
 import { messageOf } from '../../base/index.ts';
-import { partitionsOf } from '../../client/index.ts';
-import { keyPartitionNote, partitionsOfKeys } from '../../schemas/readable-records/index.ts';
+import { allSucceeded, describeTopics } from '../../client/index.ts';
+import { partitionsOfKeys } from '../../schemas/readable-records/index.ts';
 import { UsageError } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
 import type { ConsumeOptions } from './reading.ts';
@@ -30,7 +30,9 @@ export async function withFilter(
   if (key === undefined)
     throw new UsageError('--key-partition needs --key, or a filter with an exact key such as key == 42');
   if (topics.length > 1) throw new UsageError('--key-partition needs a single topic');
-  const { length } = await partitionsOf(await session.client(), topics);
-  session.output.note(keyPartitionNote(hash));
-  return { ...options, partition: partitionsOfKeys(key, hash, length) };
+  const client = await session.client();
+  const all = allSucceeded(await describeTopics(client, topics)).flatMap((each) => each.partitions);
+  const { partitions, note } = await partitionsOfKeys(client, all, key, hash);
+  session.output.note(note);
+  return partitions === undefined ? options : { ...options, partition: partitions };
 }

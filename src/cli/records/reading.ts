@@ -1,7 +1,7 @@
 /** Decides from the flags and the client properties where `ottla consume` starts and ends. */
 import { consumerOptions, type ConsumerOptions, type Position } from '../../client/index.ts';
 import type { Properties } from '../../config/index.ts';
-import type { Column, Filters } from '../../schemas/readable-records/index.ts';
+import type { Column, Filters, KeyHash } from '../../schemas/readable-records/index.ts';
 import type { Output } from '../output/output.ts';
 import { pointInTime, UsageError } from '../session/arguments.ts';
 import type { SchemaFileOptions } from './schema-files.ts';
@@ -17,6 +17,7 @@ export interface ConsumeOptions extends Filters, SchemaFileOptions {
   readonly max?: number;
   readonly idle?: number;
   readonly partition?: readonly number[];
+  readonly keyPartition?: KeyHash;
   readonly group?: string;
   readonly uncommitted?: boolean;
   readonly json?: boolean;

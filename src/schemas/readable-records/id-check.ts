@@ -72,7 +72,7 @@ export class IdCheck {
 }
 
 /** @param id an id, or a guid, which has an id in each context that has its schema */
-async function subjectsOf(registry: RegistryClient, id: number | string, subject: string): Promise<string[]> {
+export async function subjectsOf(registry: RegistryClient, id: number | string, subject: string): Promise<string[]> {
   const paths =
     typeof id === 'number'
       ? [idPath(id, subject, '/versions')]

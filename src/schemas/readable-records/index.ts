@@ -2,7 +2,7 @@
 export { csvOf, parseColumns, type Column } from './columns.ts';
 export { expiryCheck, expiryCheckOf, type ExpiryCheck } from './expiry.ts';
 export { parseFilter } from './filter/filter.ts';
-export { KEY_HASHES, keyPartitionNote, partitionsOfKeys } from './filter/key-partitions.ts';
+export { KEY_HASHES, partitionsOfKeys, type KeyHash } from './filter/key-partitions.ts';
 export { sieveOf } from './filter/sieve.ts';
 export { MAX_FURTHER_READS } from './further-reads.ts';
 export { IdCheck } from './id-check.ts';
@@ -34,5 +34,5 @@ export { jsonOf } from './record-json.ts';
 export { isDecodeError, schemaChoice, Schemas } from './schemas.ts';
 export { selection, undecidedNote, UNREAD_FIELDS, type FileDecoders, type Filters, type Select } from './selection.ts';
 export { knownStateOf, statesOf, type TopicState } from './state-topics.ts';
-export { contentOf, type ShownRecord } from './shown-record.ts';
+export { contentOf, hexOf, integerIn, type ShownRecord } from './shown-record.ts';
 export { FilterError } from './filter/field-path.ts';

@@ -7,12 +7,18 @@ import {
   type RegistryClient,
   type SchemaChoice,
 } from '../serde/index.ts';
+import { subjectsOf } from './id-check.ts';
+
+const LONG_BYTES = 8;
+const MAX_KEY_IDS = 10_000;
 
 /** Decodes and encodes through the schema registry, which it contacts only for records that need it. */
 export class Schemas {
   readonly #registry: () => Promise<RegistryClient>;
   readonly #onProblem: (error: Error) => void;
   readonly #encoders = new Map<string, Promise<Encoder>>();
+  /** Whether a key can have the schema, by id and subject. */
+  readonly #keyIds = new Map<string, Promise<boolean>>();
   #serde: Promise<Serde> | undefined;
   #opened: Serde | undefined;
   #isUnavailable = false;
@@ -57,6 +63,20 @@ export class Schemas {
     } catch {
       return this.decode(bytes, header, subject);
     }
+  }
+
+  /** Like `decodeSoon`. A Long from 2^24 on looks as if it had a schema id, so eight bytes need a schema for keys that fits them. */
+  decodeKey(bytes: Buffer | null, header: Buffer | undefined, subject: string): ReturnType<Schemas['decodeSoon']> {
+    if (bytes?.length !== LONG_BYTES || header !== undefined || !this.mayDecode(bytes, header))
+      return this.decodeSoon(bytes, header, subject);
+    const id = bytes.readInt32BE(1);
+    if (this.#keyIds.size >= MAX_KEY_IDS) this.#keyIds.clear();
+    const isOfKeys = async (): Promise<boolean> =>
+      (await subjectsOf(await this.#registry(), id, subject)).some((each) => !each.endsWith('-value'));
+    return this.#keyIds
+      .getOrInsertComputed(`${id} ${subject}`, isOfKeys)
+      .then(async (isKnown) => (isKnown ? (await this.#open()).decode(bytes, header, subject) : undefined))
+      .catch(() => undefined);
   }
 
   encoder(choice: SchemaChoice): Promise<Encoder> {

@@ -4,9 +4,8 @@ import { schemaHeaderOf, type Decoded, type Part } from '../serde/index.ts';
 import type { Column } from './columns.ts';
 import { hasUnreadFields } from './filter/field-path.ts';
 import type { Filter } from './filter/filter.ts';
-import { checkPlainKey, type KeyHash } from './filter/key-partitions.ts';
 import type { Schemas } from './schemas.ts';
-import { contentOf, type ShownRecord } from './shown-record.ts';
+import { binaryForms, contentOf, type ShownRecord } from './shown-record.ts';
 
 export interface Filters {
   readonly key?: readonly string[];
@@ -16,8 +15,6 @@ export interface Filters {
   readonly header?: readonly string[];
   readonly filter?: Filter;
   readonly columns?: readonly Column[];
-  /** Set if only the partition of a key is read. */
-  readonly keyPartition?: KeyHash | undefined;
 }
 
 /** Decodes records, and returns those that pass all filters. */
@@ -59,7 +56,6 @@ export function selection(
           schemas.mayDecode(value, schemaHeaderOf(headers, 'value')),
       );
     const shown = hasSchemas ? await decodeAll(records, schemas, files) : records;
-    if (hasSchemas && filters.keyPartition !== undefined) shown.forEach(checkPlainKey);
     return tests.length === 0 ? shown : shown.filter((record) => tests.every((passes) => passes(record)));
   };
 }
@@ -75,7 +71,7 @@ async function decodeAll(
     const source = (record.headers.length > 0 && originOf(record)?.topic) || record.topic;
     const key = files.key
       ? files.key(record.key)
-      : schemas.decodeSoon(record.key, schemaHeaderOf(record.headers, 'key'), `${source}-key`);
+      : schemas.decodeKey(record.key, schemaHeaderOf(record.headers, 'key'), `${source}-key`);
     const decodedKey = key instanceof Promise ? await key : key;
     const value = files.value
       ? files.value(record.value)
@@ -128,7 +124,10 @@ function testsOf({ key, value = [], match, header = [], filter, columns = [] }: 
 
 function keyTest(keys: readonly string[]): Test {
   const wanted = new Set<unknown>(keys);
-  return ({ key, decodedKey }) => wanted.has(decodedKey?.value) || wanted.has(contentOf(key, decodedKey)?.toString());
+  return (record) =>
+    wanted.has(record.decodedKey?.value) ||
+    wanted.has(contentOf(record.key, record.decodedKey)?.toString()) ||
+    binaryForms(record, 'key').some((form) => wanted.has(form));
 }
 
 function headerTest(filter: string): Test {

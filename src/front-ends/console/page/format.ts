@@ -35,6 +35,23 @@ export const numbersIn = (text: string): number[] =>
     .filter(Boolean)
     .map(Number);
 
+const MAX_RUN = 100_000;
+
+/** Reads a list such as `0-3, 7`, which `numberRuns` writes. Undefined for other text. */
+export function runsIn(text: string): number[] | undefined {
+  const numbers = new Set<number>();
+  for (const run of text
+    .replace(/\s*[-–]\s*/g, '-')
+    .split(/[\s,;]+/)
+    .filter(Boolean)) {
+    const [, first, last = first] = /^(\d{1,9})(?:-(\d{1,9}))?$/.exec(run) ?? [];
+    const length = Number(last) - Number(first) + 1;
+    if (!(length > 0 && length <= MAX_RUN)) return undefined;
+    for (let at = 0; at < length; at++) numbers.add(Number(first) + at);
+  }
+  return [...numbers];
+}
+
 export function bytes(value: Figure): string {
   if (typeof value !== 'number') return NONE;
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
@@ -42,14 +59,15 @@ export function bytes(value: Figure): string {
   return `${Number((value / 1024 ** power).toFixed(1))} ${units[power]}`;
 }
 
-export function duration(ms: number): string {
+/** @param isExact takes a unit that needs no rounding */
+export function duration(ms: number, isExact = false): string {
   const units = [
     [86_400_000, 'd'],
     [3_600_000, 'h'],
     [60_000, 'min'],
     [1_000, 's'],
   ] as const;
-  const [size, unit] = units.find(([size]) => ms >= size) ?? [1, 'ms'];
+  const [size, unit] = units.find(([size]) => ms >= size && !(isExact && ms % size > 0)) ?? [1, 'ms'];
   return `${Number((ms / size).toFixed(ms / size < 10 ? 1 : 0))} ${unit}`;
 }
 

@@ -226,5 +226,6 @@ export const IMPORT = object({
   partitions: keeps,
   timestamps: keeps,
   schemas: optional(v.picklist(['follow', 'ignore'])),
+  encoded: optional(keeps),
 });
 export type Import = v.InferOutput<typeof IMPORT>;

@@ -1,13 +1,12 @@
 import { isUtf8 } from 'node:buffer';
 import { isReadable } from '../../../base/index.ts';
 import { originOf, reasonOf } from '../../../operations/admin/index.ts';
-import type { Column } from '../../../schemas/readable-records/index.ts';
+import { hexOf, integerIn, type Column } from '../../../schemas/readable-records/index.ts';
 import { decodedJson, type Decoded } from '../../../schemas/serde/index.ts';
 import type { Content, Format, Preview, RecordDetail, RecordRow } from '../api.ts';
 import type { ViewedRecord } from './internal-records.ts';
 
 const PREVIEW_LENGTH = 240;
-const PREVIEW_HEX_BYTES = 64;
 const MIN_PRINTABLE_SHARE = 0.75;
 const OF_SCHEMA = { AVRO: 'avro', PROTOBUF: 'protobuf', JSON: 'json-schema' } as const;
 
@@ -25,13 +24,10 @@ function isMostlyText(bytes: Buffer): boolean {
   );
 }
 
-/** As Java's serializers and Spring's dead-letter headers write them. */
-const integerOf = (bytes: Buffer): Pick<Content, 'integer'> =>
-  bytes.length === 4
-    ? { integer: String(bytes.readInt32BE()) }
-    : bytes.length === 8
-      ? { integer: String(bytes.readBigInt64BE()) }
-      : {};
+function integerOf(bytes: Buffer): Pick<Content, 'integer'> {
+  const integer = integerIn(bytes);
+  return integer === undefined ? {} : { integer };
+}
 
 /** A slice of a string would keep all of it in memory. */
 const startOf = (text: string): string => Buffer.from(text.slice(0, PREVIEW_LENGTH)).toString();
@@ -40,11 +36,7 @@ function previewOf(bytes: Buffer | null, decoded: Decoded | undefined): Preview 
   if (bytes === null) return null;
   if (decoded !== undefined) return { format: OF_SCHEMA[decoded.type], text: startOf(decodedJson(decoded)) };
   if (!hasReadableStart(bytes) && !isMostlyText(bytes))
-    return {
-      format: 'binary',
-      text: bytes.toString('hex', 0, PREVIEW_HEX_BYTES).replace(/..(?!$)/g, '$& '),
-      ...integerOf(bytes),
-    };
+    return { format: 'binary', text: hexOf(bytes), ...integerOf(bytes) };
   const text = bytes.toString('utf8', 0, PREVIEW_LENGTH);
   const format = /^\s*(\{\s*["}]|\[\s*[[\]{"\d-])/.test(text) ? 'json' : 'text';
   return { format, text: bytes.length > PREVIEW_LENGTH ? `${text.replace(/\ufffd$/, '')}…` : text };

@@ -47,8 +47,9 @@ export async function rangesOf(
   const lowest = query.offset ?? 0;
   const ranges = ends.map(({ topic, partition, offset: logEnd }, at): OffsetRange => {
     const start = starts[at] ?? 0;
-    const end =
-      rest === undefined ? Math.min(logEnd, until?.get(partition)?.end ?? logEnd) : (kept.get(partition) ?? 0);
+    // All records of a partition that `until` lacks are later.
+    const limit = until === undefined ? logEnd : (until.get(partition)?.end ?? 0);
+    const end = rest === undefined ? Math.min(logEnd, limit) : (kept.get(partition) ?? 0);
     const given = rest?.get(partition)?.offset ?? Math.max(kept.get(partition) ?? 0, lowest);
     if (kept.has(partition) && from === 'earliest' && given < Math.min(end, start))
       gaps.add(

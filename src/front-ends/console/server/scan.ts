@@ -12,7 +12,6 @@ import {
   type ReaderOptions,
 } from '../../../client/index.ts';
 import {
-  keyPartitionNote,
   parseFilter,
   partitionsOfKeys,
   selection,
@@ -57,15 +56,15 @@ export async function scanOf(session: Session, input: Query, client = session.cl
   const [described] = allSucceeded(await describeTopics(client, [topic]));
   const all = described?.partitions ?? [];
   if (only !== undefined && only >= all.length) throw missingPartition({ topic, partition: only }, all.length);
-  const ofKeys = hash && partitionsOfKeys(filter.keys, hash, all.length);
+  const ofKeys = hash && (await partitionsOfKeys(client, all, filter.keys, hash));
   const wanted = all.filter(
-    ({ partition }) => partition === (only ?? partition) && (ofKeys?.includes(partition) ?? true),
+    ({ partition }) => partition === (only ?? partition) && (ofKeys?.partitions?.includes(partition) ?? true),
   );
   const gaps = new Set<string>();
   const { ranges, stableEnd, forPage } = await rangesOf(client, wanted, input, gaps);
-  const hints = [...filter.hints, ...(hash === undefined ? [] : [keyPartitionNote(hash)])];
+  const hints = [...filter.hints, ...(ofKeys ? [ofKeys.note] : [])];
   const undecoded = new Set<string>();
-  const decode = selection({ keyPartition: hash }, session.schemas(undecoded));
+  const decode = selection({}, session.schemas(undecoded));
   const pace = pacing();
   // A regular expression can take long for a small record.
   const paceBytes = searchIn(input).includes('~') ? 0 : PACE_BYTES;

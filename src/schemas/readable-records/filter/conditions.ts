@@ -1,7 +1,7 @@
 /** The tests of single words and comparisons. */
 import { compileJavaPattern, unlessTimeout } from '../../../adapters/regex/index.ts';
 import { compareNumbers, exactJson, isPlainObject, nanosecondsOf, numberText, plainOf } from '../../serde/index.ts';
-import { contentOf, type ShownRecord } from '../shown-record.ts';
+import { binaryForms, contentOf, type ShownRecord } from '../shown-record.ts';
 import { elementsOf, FilterError, mayPass, undecodedAt, valuesAt, type FieldPath } from './field-path.ts';
 import type { Probe, RawRecord } from './sieve.ts';
 
@@ -28,6 +28,8 @@ const DATE = /^\d{4}-\d\d/;
 const TIME = /^(\d{4}-\d\d-\d\d(T|$)|\d\d:\d\d(:|$))/;
 const DAY_LENGTH = '2026-03-01'.length;
 const MAX_SHOWN_LENGTH = 60;
+/** Text that `binaryForms` can have. */
+const BINARY_FORM = /^[-\da-f ]+$/i;
 
 const keyOf = ({ key, decodedKey }: ShownRecord): Buffer | null => contentOf(key, decodedKey);
 const valueOf = ({ value, decodedValue }: ShownRecord): Buffer | null => contentOf(value, decodedValue);
@@ -37,7 +39,8 @@ const literalOf = (text: string): RegExp => new RegExp(text.replace(/[\\^$.*+?()
 /** Looks for the longest ASCII part of the text, because other letters have other bytes in another case. */
 function probeFor(text: string, part: keyof RawRecord): Probe {
   const literal = literalOf(text.split(/[^ -~]+/).reduce((one, other) => (other.length > one.length ? other : one)));
-  return (record) => literal.test(record[part]);
+  if (!BINARY_FORM.test(text)) return (record) => literal.test(record[part]);
+  return (record) => literal.test(record[part]) || record.value.length <= 8 || /[^ -~]/.test(record.key);
 }
 
 /** Ignores letter case. The expression is a literal, so its time is bounded. */
@@ -52,13 +55,18 @@ function containing(text: string): (bytes: Buffer | string | null) => boolean {
 export function textTest(text: string, scope?: 'key' | 'value'): Test {
   const contains = containing(text);
   const probe = probeFor(text, scope ?? 'whole');
-  if (scope !== undefined)
-    return probed(probe, (record) => contains(scope === 'key' ? keyOf(record) : valueOf(record)));
+  // A short number occurs in most hexadecimal forms, so these need several bytes.
+  const fitsBinary = (form: string): boolean => (form.includes(' ') && !text.includes(' ') ? false : contains(form));
+  const mayBeBinary = BINARY_FORM.test(text);
+  const isIn = (record: ShownRecord, part: 'key' | 'value'): boolean =>
+    contains(part === 'key' ? keyOf(record) : valueOf(record)) ||
+    (mayBeBinary && binaryForms(record, part).some(fitsBinary));
+  if (scope !== undefined) return probed(probe, (record) => isIn(record, scope));
   return probed(
     probe,
     (record) =>
-      contains(valueOf(record)) ||
-      contains(keyOf(record)) ||
+      isIn(record, 'value') ||
+      isIn(record, 'key') ||
       record.headers.some(({ key, value }) => contains(key) || contains(value)),
   );
 }
@@ -99,7 +107,7 @@ function valuesOf(subject: Subject): (record: ShownRecord) => unknown[] {
       const decoded = subject === 'key' ? record.decodedKey : record.decodedValue;
       if (typeof decoded?.value === 'string') return [decoded.value];
       const content = contentOf(record[subject], decoded);
-      return content === null ? [] : [content.toString()];
+      return content === null ? [] : [content.toString(), ...binaryForms(record, subject)];
     };
   if ('steps' in subject) return (record) => valuesAt(record, subject);
   const named = headersNamed(subject.header);

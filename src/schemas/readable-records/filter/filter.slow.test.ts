@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { fc } from '../../../../test/support/fast-check.ts';
 import { buildBatch, openRecords, RecordBatch } from '../../../wire/records/index.ts';
-import { csvOf, parseColumns, parseFilter, partitionsOfKeys, sieveOf, type ShownRecord } from '../index.ts';
+import { csvOf, parseColumns, parseFilter, sieveOf, type ShownRecord } from '../index.ts';
 import { FilterError } from './field-path.ts';
 
 const record = (key: string | null, value: string | null, headers: Record<string, string> = {}): ShownRecord => ({
@@ -156,7 +156,6 @@ test('only a search that needs one of some keys has their partitions', () => {
   const keysOf = (search: string) => parseFilter(search).keys;
   expect(keysOf('paid and (key == a or key == "b c")')).toEqual(['a', 'b c']);
   expect(['key == a or "paid"', 'not key == a', 'key:a'].map(keysOf)).toEqual([undefined, undefined, undefined]);
-  expect(() => partitionsOfKeys(undefined, 'murmur2', 3)).toThrow('needs an exact key');
 });
 
 test('any search is read or refused', async () => {

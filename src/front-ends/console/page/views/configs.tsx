@@ -18,6 +18,12 @@ function meaningOf({ name, value }: ConfigRow): string {
   return name.endsWith('.ms') ? duration(Number(value)) : bytes(Number(value));
 }
 
+/** A retention is edited as a duration. */
+function typedForm(name: string, value: string | null): string {
+  if (!/retention.*\.ms$/.test(name) || value === null) return value ?? '';
+  return value === '-1' ? 'forever' : /^\d{4,15}$/.test(value) ? duration(Number(value), true) : value;
+}
+
 const TopicUse = ({ topic }: { readonly topic: string }): JSX.Element => useTopicUse(topic).facts;
 
 const readersOf = ({ type, name }: ConfigOwner, plan: Plan | undefined): JSX.Element | false =>
@@ -36,8 +42,12 @@ const openEdit = (
             label="Value"
             name="value"
             type={isSensitive ? 'password' : 'text'}
-            initial={value ?? ''}
-            hint={documentation}
+            initial={typedForm(config, value)}
+            hint={
+              config.endsWith('.ms')
+                ? `${documentation} Type milliseconds, or a duration such as 7 d or 90 min.`
+                : documentation
+            }
           />
           {readersOf(owner, plan)}
         </>

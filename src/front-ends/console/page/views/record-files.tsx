@@ -122,18 +122,21 @@ async function send(
     partitions: text('partitions'),
     timestamps: text('timestamps'),
     schemas: text('schemas') || 'ignore',
+    encoded: text('encoded') || 'keep',
   };
   const { importId, count } = await importRecords(options, file, signal);
   let step: ImportStep = { sent: 0, isDone: false };
   const sentText = (): string => `Imported ${whole(step.sent)} of ${counted(count, 'record')}.`;
   while (!step.isDone && !signal.aborted) {
     onProgress({ sent: step.sent, count });
-    const before = step;
-    step = await call('importStep', { importId }).catch((error: Error) => ({
-      ...before,
-      isDone: true,
-      failure: `${before.upTo === undefined ? 'Some' : `Those are the records up to ${before.upTo}. More`} may have arrived. ${error.message}`,
-    }));
+    const { upTo } = step;
+    step = await call('importStep', { importId }).catch((error: Error) => {
+      recordsChanged();
+      const known = upTo === undefined ? 'The records' : `The records up to ${upTo} were imported. The others`;
+      throw new Error(
+        `${sentence(error.message)} ${known} may have arrived: look at the topic before you import them again.`,
+      );
+    });
   }
   onProgress({ sent: step.sent, count });
   recordsChanged();
@@ -154,14 +157,19 @@ function Import({ topic }: { readonly topic: string }): JSX.Element {
   useEffect(() => () => closing.abort(), []);
   const run = (values: Values): Promise<string | undefined> => {
     setProgress({ sent: 0 });
-    return send(topic, values, closing.signal, setProgress).catch((error: Error) => {
-      if (closing.signal.aborted) return void toast('Stopped. Nothing was imported.');
-      setProgress((last) => (last?.sent === 0 ? undefined : last));
+    let hasBegun = false;
+    const advance = (next: Progress): void => {
+      hasBegun = true;
+      setProgress(next);
+    };
+    return send(topic, values, closing.signal, advance).catch((error: Error) => {
+      if (closing.signal.aborted) return void toast(hasBegun ? error.message : 'Stopped. Nothing was imported.');
+      if (!hasBegun) setProgress(undefined);
       throw error;
     });
   };
-  // A second attempt would send the first records again.
-  const isBlocked = (data ?? failure) === undefined || (progress?.sent ?? 0) > 0;
+  // A second attempt would send the first records again, also if no response has confirmed them.
+  const isBlocked = (data ?? failure) === undefined || progress?.count !== undefined;
   return (
     <Form action="Import" canStop isBlocked={isBlocked} run={run}>
       <Field
@@ -180,6 +188,13 @@ function Import({ topic }: { readonly topic: string }): JSX.Element {
             label="Records without a schema"
             name="schemas"
             choices={{ follow: "Use the topic's", ignore: 'Send as they are' }}
+          />
+        )}
+        {hasSchema && (
+          <Field
+            label="Records with a schema"
+            name="encoded"
+            choices={{ keep: 'Keep their schema', new: "Encode with the topic's" }}
           />
         )}
       </div>

@@ -7,11 +7,9 @@ import { PendingOffsets } from './pending-offsets.ts';
 const PAGE = 50;
 const MAX_NOTES = 6;
 const TAIL_MS = 500;
-/** Limits of the live tail: the records of one poll, and those in the list. */
-const TAIL_PAGE = 200;
+/** Limits of the live tail: the most records that the server returns, and those in the list. */
+const TAIL_PAGE = 500;
 const MAX_TAIL_ROWS = 2_000;
-/** The most that the server returns. It is above TAIL_PAGE, so that the states keep up with the tail. */
-const SETTLE_PAGE = 500;
 
 const sleep = (ms: number): Promise<void> => new Promise((done) => setTimeout(done, ms));
 
@@ -147,7 +145,6 @@ export class RecordList {
 
   async #addNew(seen: readonly Range[], signal: AbortSignal): Promise<void> {
     const after = /is:\W?aborted/i.test(this.#query.search ?? '') ? this.#pending.rewound(seen) : seen;
-    const mostRows = after.some((range, at) => range !== seen[at]) ? MAX_TAIL_ROWS : TAIL_PAGE;
     const query = { ...this.#query, order: 'newest', limit: TAIL_PAGE } as const;
     const first = await call('records', { ...query, after }, signal);
     if (this.#forgetsOtherTopic(first)) {
@@ -156,7 +153,7 @@ export class RecordList {
     }
     const added = [...first.rows];
     let { rest } = first;
-    while (rest.length > 0 && added.length < mostRows) {
+    while (rest.length > 0 && added.length < MAX_TAIL_ROWS) {
       const step = await call('records', { ...query, rest }, signal);
       if (step.incarnation !== first.incarnation) return;
       this.#note(step);
@@ -203,7 +200,7 @@ export class RecordList {
     }
     if (ranges.size === 0) return;
     const rest = [...ranges.values()];
-    const { rows } = await call('records', { ...this.#query, order: 'newest', limit: SETTLE_PAGE, rest }, signal);
+    const { rows } = await call('records', { ...this.#query, order: 'newest', limit: TAIL_PAGE, rest }, signal);
     const settled = new Map(rows.map((row) => [placeOf(row), row]));
     this.rows = this.rows.map((row) => settled.get(placeOf(row)) ?? row);
   }

@@ -375,9 +375,11 @@ function Footer({ list, isSearch }: { readonly list: RecordList; readonly isSear
   return (
     <div class="more">
       <span role="status" aria-live={isLoading ? 'off' : 'polite'}>
-        {isSearch
-          ? `${count(rows.length)} found in ${count(searched)} of ${counted(total, 'offset')}`
-          : counted(rows.length, 'record')}
+        {isSearch && hasGaps
+          ? `The newest ${count(rows.length)} matches`
+          : isSearch
+            ? `${count(rows.length)} found in ${count(searched)} of ${counted(total, 'offset')}`
+            : counted(rows.length, 'record')}
         {isIncomplete && ', incomplete'}
         {hasGaps && '. The live tail has left out older records; reload to page through them.'}
       </span>

@@ -1,10 +1,11 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Group, Reset } from '../../api.ts';
-import { bounded, digits, numbersIn, timeInput, zone } from '../format.ts';
+import { bounded, digits, runsIn, timeInput, zone } from '../format.ts';
 import { Field, openDialog, type Values } from '../parts/dialog.tsx';
 import { GapNotice, useGap } from '../parts/gap.tsx';
 import { PlanForm } from '../parts/plan-form.tsx';
+import { Notice } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 
 const TARGETS = {
@@ -24,15 +25,26 @@ function ResetForm({ group, initial }: { readonly group: Group; readonly initial
   const [hourAgo] = useState(() => timeInput(Date.now() - 3_600_000));
   const [to, setTo] = useState(initial.to);
   const [isOfAllTopics, setOfAllTopics] = useState(false);
+  const [mistake, setMistake] = useState<string>();
   const gap = useGap('topicsGap');
   const request = ({ text, number }: Values): Reset | undefined => {
     const chosen = text('to') as Reset['to'];
     const topic = text('topic').trim() || undefined;
     setTo(chosen);
     setOfAllTopics(topic === undefined);
+    const numbers = runsIn(text('partitions'));
+    const partitions = numbers?.length ? numbers : undefined;
+    const lacksTopic = partitions !== undefined && topic === undefined;
+    setMistake(
+      numbers === undefined
+        ? 'Write the partitions as numbers, such as 0, 2 or 0-3.'
+        : lacksTopic
+          ? 'Name the topic of these partitions.'
+          : undefined,
+    );
+    if (numbers === undefined || lacksTopic) return undefined;
     const value = chosen === 'time' ? new Date(text('time')).getTime() : number(chosen);
     if (!Number.isFinite(value) && chosen !== 'earliest' && chosen !== 'latest') return undefined;
-    const partitions = text('partitions').trim() === '' ? undefined : numbersIn(text('partitions'));
     return { group: group.id, to: chosen, value, topic, partitions };
   };
   return (
@@ -66,6 +78,7 @@ function ResetForm({ group, initial }: { readonly group: Group; readonly initial
               />
             )}
           </div>
+          {mistake !== undefined && <Notice>{mistake}</Notice>}
           {isOfAllTopics && <GapNotice gap={gap} />}
           {plan && (
             <div class="card preview">

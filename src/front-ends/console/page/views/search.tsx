@@ -24,7 +24,11 @@ interface Progress {
   readonly failure?: Failure;
 }
 
-const TOPIC: Column<Row> = { title: 'Topic', width: 11, cell: ({ topic }) => topic };
+/** As wide as the longest name needs, up to the rem that leave room for the value. */
+function topicColumn(rows: readonly Row[]): Column<Row> {
+  const longest = rows.reduce((most, { topic }) => Math.max(most, topic.length), 0);
+  return { title: 'Topic', width: Math.min(Math.max(11, 2 + 0.52 * longest), 36), cell: ({ topic }) => topic };
+}
 
 async function searchAll(search: string, signal: AbortSignal, show: (progress: Progress) => void): Promise<void> {
   const lists = new Map<string, RecordList>();
@@ -142,7 +146,7 @@ export function SearchPage(): JSX.Element {
             rows={rows.sort((one, other) => other.timestampMs - one.timestampMs)}
             keyOf={(row) => `${row.topic} ${placeOf(row)}`}
             href={(row) => link(['topics', row.topic], { q, record: placeOf(row) })}
-            columns={[TOPIC, ...COLUMNS]}
+            columns={[topicColumn(rows), ...COLUMNS.filter(({ title }) => title !== 'Size')]}
             empty={<Empty title={title} icon="search" />}
           />
         )}

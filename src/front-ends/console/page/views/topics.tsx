@@ -11,13 +11,7 @@ import type { TopicRow } from '../../api.ts';
 import { go, link, useRoute } from '../route.ts';
 import { LAG } from './group-parts.tsx';
 
-const RETENTION_HOURS: Readonly<Record<string, number>> = {
-  '1 hour': 1,
-  '1 day': 24,
-  '7 days': 168,
-  '30 days': 720,
-  Forever: -1,
-};
+const RETENTIONS = ['1 hour', '1 day', '7 days', '30 days', 'Forever'];
 
 async function create({ text, number }: Values): Promise<string> {
   const topic = text('topic').trim();
@@ -31,8 +25,9 @@ async function create({ text, number }: Values): Promise<string> {
     return [name, value];
   });
   if (text('policy') !== '') configs.unshift(['cleanup.policy', text('policy')]);
-  const hours = RETENTION_HOURS[text('retention')];
-  if (hours !== undefined) configs.unshift(['retention.ms', String(Math.max(-1, hours * 3_600_000))]);
+  const retention = text('retention').trim();
+  if (/^\d+$/.test(retention)) throw new Error(`Give the retention a unit, such as ${retention} days.`);
+  if (retention !== '') configs.unshift(['retention.ms', retention]);
   const created = await call('createTopic', {
     topic,
     partitions: number('partitions'),
@@ -61,7 +56,7 @@ export const openNewTopic = (): void =>
             'compact,delete': 'Both',
           }}
         />
-        <Field label="Retention" name="retention" choices={['Broker default', ...Object.keys(RETENTION_HOURS)]} />
+        <Field label="Retention" name="retention" placeholder="Broker default" suggestions={RETENTIONS} />
       </div>
       <Field
         label="Other configs"

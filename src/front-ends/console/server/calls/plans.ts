@@ -18,6 +18,7 @@ import {
 import { partitionsOf, type Client, type TopicPartition } from '../../../../client/index.ts';
 import type { PlanCalls } from '../../api.ts';
 import type { Handlers } from '../call.ts';
+import { configValue } from '../config-values.ts';
 import type { Input } from '../inputs.ts';
 import { unprotected } from '../internal-topics.ts';
 import { Refusal } from '../refusal.ts';
@@ -102,7 +103,9 @@ export const planCalls: Handlers<keyof PlanCalls | 'confirm'> = {
   planConfig: ({ plans, actionClient: client }, { config: name, value, ...owner }) =>
     plans.plan<ConfigPreview>(async (earlier) => {
       const change =
-        value === null ? ({ operation: 'delete', name } as const) : ({ operation: 'set', name, value } as const);
+        value === null
+          ? ({ operation: 'delete', name } as const)
+          : ({ operation: 'set', name, value: configValue(name, value) } as const);
       const request = { ...owner, changes: [change] };
       if (request.type === 'topic' && canDeleteRecords(request))
         await unprotected(client, request.name, { deletes: true });

@@ -90,17 +90,19 @@ export const producingCalls: Handlers<'produce' | 'importStep'> = {
   },
 };
 
-/** @param follows whether a key or value is encoded with the schema of the topic if it has none, or one of another registry */
+/** With `follow`, the schema of the topic encodes what has none, or one of another registry. With `new`, also what has a schema. */
 async function recordReader(
   session: Session,
   topic: string,
   schemas: Schemas,
-  follows: boolean,
+  options: Import,
 ): Promise<(item: Item) => Promise<JsonRecord>> {
   const asGiven = (part: Part): PartSchema => ({ subject: `${topic}-${part}`, encode: undefined, message: undefined });
   const given = { key: asGiven('key'), value: asGiven('value') };
   const ofTopic = { ...given };
-  for (const part of follows ? PARTS : []) {
+  const follows = options.schemas === 'follow';
+  const encodesAnew = options.encoded === 'new';
+  for (const part of follows || encodesAnew ? PARTS : []) {
     const choice = { subject: given[part].subject, usedIn: given[part].subject };
     if ((await topicSubject(session, choice.subject)) !== undefined)
       ofTopic[part] = { ...given[part], choice, encode: await schemas.encoder(choice) };
@@ -110,9 +112,9 @@ async function recordReader(
       const record = await readJsonRecord(line, schemas, given, json);
       const [key = given.key, value = given.value] = PARTS.map((part) => {
         const bytes = record[part];
-        return (bytes === null || hasSchemaId(bytes, schemaHeaderOf(record.headers ?? [], part)) ? given : ofTopic)[
-          part
-        ];
+        if (bytes === null) return given[part];
+        const isEncoded = hasSchemaId(bytes, schemaHeaderOf(record.headers ?? [], part));
+        return ((isEncoded ? encodesAnew : follows) ? ofTopic : given)[part];
       });
       if (key === given.key && value === given.value) return record;
       return await readJsonRecord(line, schemas, { key, value }, json);
@@ -130,8 +132,8 @@ export async function importRecords(session: Session, options: Import, file: Buf
   const [keepsPartitions, keepsTimes] = [options.partitions === 'keep', options.timestamps === 'keep'];
   const partitions = (await partitionsOf(session.actionClient, [topic])).length;
   const [schemas, pace] = [session.schemas(new Set()), pacing()];
-  const read = await recordReader(session, topic, schemas, options.schemas === 'follow');
-  const advice = (part: Part): string => `Remove "${part}SchemaId" and "${part}Base64" to encode it with that subject`;
+  const read = await recordReader(session, topic, schemas, options);
+  const advice = (): string => `For "Records with a schema", choose "Encode with the topic's"`;
   const ids = new IdCheck(() => session.registry(), topic, advice);
   const expiry = keepsTimes ? await expiryCheckOf(session.actionClient, topic) : undefined;
   const refusalOf = await recordCheckOf(session.actionClient, topic);

@@ -9,6 +9,7 @@ import {
 import { isUnderReplicated, spareReplicaWarning, sumOfCounts, totalLag } from '../../../../operations/admin/index.ts';
 import type { ShownLag, TopicFigures } from '../../api.ts';
 import type { Handlers } from '../call.ts';
+import { configValue } from '../config-values.ts';
 import { changed } from '../changed.ts';
 import { shownLag } from '../group-kinds.ts';
 import { isInternal, unprotected } from '../internal-topics.ts';
@@ -87,7 +88,10 @@ export const topicCalls: Handlers<
     return { produced: sampler.history((point) => sampler.rateOf(name, point)), groups };
   },
 
-  async createTopic(session, { topic: name, partitions, replicas, configs }) {
+  async createTopic(session, { topic: name, partitions, replicas, configs: typed }) {
+    const configs = Object.fromEntries(
+      Object.entries(typed).map(([config, value]) => [config, configValue(config, value)]),
+    );
     const topic = { name, partitions, replicationFactor: replicas, configs };
     const created = await createTopics(session.actionClient, [topic]);
     changed(session, created);
