@@ -141,9 +141,8 @@ test('a member that has committed none of 5,000 records has no lag of zero, in a
     /audit .*no members\nbilling .*up to 5000 +behind\narchive .*caught up/,
   );
   await stop();
-  await until(async () => (await call('overview', {})).lag.values.at(-1) === 4_999);
-  expect(await call('overview', {})).toMatchObject({ untracedGroups: 1 });
-  expect(await call('groups', {})).toMatchObject([{ id: 'billing', verdict: 'no members', atMost: null }, {}, {}]);
+  await until(async () => (await call('overview', {})).lag.values.at(-1) === 9_999);
+  expect(await call('groups', {})).toMatchObject([{ id: 'billing', verdict: 'no members', atMost: 5_000 }, {}, {}]);
 });
 
 test('scripts get the lag of the committed partitions, and a limit that includes the others', async () => {
@@ -356,6 +355,40 @@ test('a member that hangs until its session ends is named, and its group is stuc
     verdict: 'stuck',
     causes: [{ kind: 'timed out', text: expect.stringMatching(/^kafkajs on 127.0.0.1 timed out/) }, { kind: 'stuck' }],
   });
+});
+
+test('a new group that hangs before its first commit keeps its topic, and is not taken for a stopped one', async () => {
+  const { read, after, consumer } = await started({ records: { orders: [OLD, { ...OLD, value: 'hang' }] } });
+  const { hangs } = await consumer({ sessionTimeout: 6_000 });
+  await until(hangs);
+  await until(async () => (await read()).members.length === 0);
+  await until(async () => (await after(0)).verdict === 'no commit');
+  expect((await read()).partitions).toMatchObject([{ topic: 'orders', uncommitted: 2 }]);
+});
+
+test('a member that stands in three partitions is stuck at the first look, with one cause and no record to skip', async () => {
+  const { own, after, consumer } = await started({
+    topics: [{ name: 'orders', partitions: 3 }],
+    records: { orders: Array.from({ length: 30 }, (_, at) => ({ ...OLD, partition: at % 3 })) },
+    groups: { billing: { orders: 0 } },
+  });
+  await (await consumer({ sessionTimeout: 900_000 })).commit(4, 5, 6);
+  await own.clock.advance('6 min');
+  await own.produce('orders', ...[0, 1, 2].map((partition) => ({ partition, value: 'new' })));
+  const { verdict, causes } = await after(0);
+  expect(verdict).toBe('stuck');
+  expect(causes).toEqual([
+    { kind: 'stuck', text: expect.stringContaining('orders-0 at offset 4, orders-1 at offset 5') },
+  ]);
+  expect(await commandsFor(own.bootstrapServers).json('groups')).toMatchObject([{ verdict: 'stuck' }]);
+});
+
+test('a new record with an old timestamp does not make an idle group stuck', async () => {
+  const { own, after, consumer } = await started({ records: { orders: [OLD] }, groups: { billing: { orders: 0 } } });
+  await (await consumer({ sessionTimeout: 900_000 })).commit(1);
+  await own.clock.advance('6 min');
+  await own.produce('orders', OLD);
+  expect(await after(0)).toMatchObject({ verdict: 'behind', causes: [] });
 });
 
 test('a user who may not see all topics is not told that a stopped group has caught up', async () => {

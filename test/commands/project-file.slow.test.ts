@@ -170,7 +170,9 @@ test.each([{}, { brokers: 2 }])(
     await send(bootstrapServers, 'orders', 'tea', 1);
     await project.output('consume orders --group kitchen');
     const findings = await project.output('explain findings');
-    expect([findings.includes('unsafe-acks'), findings.includes('incomplete')]).toEqual([true, 'brokers' in more]);
+    expect(findings).toContain('unsafe-acks');
+    expect(findings).not.toMatch(/incomplete|this test/);
+    expect(await project.output('explain')).toMatch(/shop.*\n +writes +orders \(1 record/);
     expect(await project.output('explain findings --allow unsafe-acks')).not.toContain('shop');
     expect(await project.output('explain group kitchen')).toContain('Stable');
     const { call } = callsTo(consoleUrl);

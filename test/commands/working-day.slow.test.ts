@@ -300,6 +300,7 @@ test('the control API of a kept compose cluster deletes nothing, and explain fin
     await expect(call()).rejects.toThrow('For a cluster of their own, run `ottla stop`');
   expect(await kept.records('orders')).toHaveLength(1);
   await project.output('explain findings');
+  expect(await project.output('explain')).toMatch(/writes +orders/);
   await kept.addFault({ api: 'Produce', error: 'INVALID_RECORD' });
   await project.output('run --compose compose.yaml -- true');
   await write(project, 'coffee');

@@ -19,7 +19,7 @@ const { values: options } = parseArgs({ options: { seconds: { type: 'string', de
 const HOLD_MS = Number(options.seconds) * 1000;
 /** The limit for a cell to reach its verdict. Without a rhythm of commits, a hang takes 5 minutes. */
 const SETTLE_MS = 420_000;
-/** The console learns the rhythm of a group from these commits, and clients commit every 5 s. */
+/** These commits show the rhythm of a group, and clients commit every 5 s. */
 const WARM_UP_MS = 25_000;
 
 const file = (name: string): string => join(import.meta.dirname, name);
@@ -37,19 +37,15 @@ type View = (typeof VIEWS)[number];
 const FINE = ['caught up', 'keeping up'];
 const readsCommitted = (client: ClientName): boolean => client === 'kafkajs' || client === 'librdkafka';
 
-/** The right verdicts. Where only time tells, a command that has not watched for long enough says `behind`. */
+/** The right verdicts, which are the same in all views. */
 const SITUATIONS = {
   healthy: () => FINE,
   stopped: () => ['no members'],
   crashing: () => ['stuck'],
-  // kafkajs stops its heartbeats at once. Java and librdkafka leave the group after 5 minutes.
-  hanging(client, view) {
-    if (client === 'kafkajs' || !view.startsWith('groups')) return ['stuck'];
-    return performance.now() < beganMs + 240_000 ? ['behind'] : ['behind', 'stuck'];
-  },
-  'open-transaction': (client, view) => (!readsCommitted(client) ? FINE : [view === 'groups' ? 'behind' : 'blocked']),
+  hanging: () => ['stuck'],
+  'open-transaction': (client) => (readsCommitted(client) ? ['blocked'] : FINE),
   aborted: () => ['caught up'],
-} satisfies Record<string, (client: ClientName, view: View) => readonly string[]>;
+} satisfies Record<string, (client: ClientName) => readonly string[]>;
 type Situation = keyof typeof SITUATIONS;
 
 const ottla = await startOttla('--memory');
@@ -142,19 +138,19 @@ await Promise.all(
     tally.check(
       `${kind}, ${situation}`,
       async () => {
-        const isRight = (view: View, verdict = ''): boolean => SITUATIONS[situation](kind, view).includes(verdict);
+        const isRight = (verdict = ''): boolean => SITUATIONS[situation](kind).includes(verdict);
         const seen = (): string =>
           JSON.stringify(
             [...samples].map(([view, all]) => [view, all.filter((each, at) => each !== all[at - 1]).slice(-6)]),
           );
-        while (!VIEWS.every((view) => isRight(view, samples.get(view)?.at(-1)))) {
+        while (!VIEWS.every((view) => isRight(samples.get(view)?.at(-1)))) {
           assert.ok(performance.now() < beganMs + SETTLE_MS, `no right verdict: ${seen()}`);
           await sleep(500);
         }
         for (const all of samples.values()) all.length = 0;
         await sleep(HOLD_MS);
         for (const [view, all] of samples) {
-          const wrong = all.filter((each) => !isRight(view, each));
+          const wrong = all.filter((each) => !isRight(each));
           assert.ok(
             all.length > 0 && wrong.length === 0,
             `${view}: of ${all.length} samples, these are wrong: ${wrong.join()}`,

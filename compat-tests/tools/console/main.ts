@@ -10,6 +10,7 @@ import { CHANGE_TASKS } from './change-tasks.ts';
 import { MOVING, offlineTask } from './cluster-tasks.ts';
 import { CONNECT_DIALOGS, startMockWorker } from './connect-dialogs.ts';
 import { connectTasks } from './connect-tasks.ts';
+import { deskTasks } from './desk-tasks.ts';
 import { DIALOG_TASKS, userDeletionTask } from './dialog-tasks.ts';
 import { groupKindsTask } from './group-kinds.ts';
 import { ON_CALL_TASKS } from './on-call-tasks.ts';
@@ -187,6 +188,12 @@ async function schemas(setup: string): Promise<void> {
   await ottla.stop();
 }
 
+async function desk(setup: string): Promise<void> {
+  const ottla = await startOttla(...CONTROLLED, '--config', 'group.min.session.timeout.ms=1000');
+  await perform(setup, ottla.url, ottla.printed(BROKERS), deskTasks(ottla.url));
+  await ottla.stop();
+}
+
 async function operating(setup: string): Promise<void> {
   const ottla = await startOttla(...CONTROLLED, '--brokers', '3');
   await perform(setup, ottla.url, ottla.printed(BROKERS), [MOVING, offlineTask(ottla.printed(CONTROL), 3)]);
@@ -327,6 +334,7 @@ const LANES = [
     'three brokers': threeBrokers,
     operating,
     schemas,
+    desk,
     'on call': onCall,
     'mock worker': mockWorker,
     ...((options.long || options.only !== '') && WITH_JAVA),

@@ -5,16 +5,25 @@ import { post } from './served.ts';
 import type { Task } from './tasks.ts';
 import type { Visitor } from './visitor.ts';
 
-async function importInto(visitor: Visitor, topic: string, text: string, result: string | RegExp): Promise<void> {
+export async function chooseFile(visitor: Visitor, topic: string, text: string): Promise<void> {
   await visitor.open(`topics/${topic}`);
   await visitor.click('Import');
   await visitor.dialog
     .getByLabel('File')
     .setInputFiles({ name: 'a.jsonl', mimeType: 'text/plain', buffer: Buffer.from(text) });
+}
+
+export async function importInto(
+  visitor: Visitor,
+  topic: string,
+  text: string,
+  result: string | RegExp,
+): Promise<void> {
+  await chooseFile(visitor, topic, text);
   await visitor.submit(result);
 }
 
-async function exportOf(visitor: Visitor, topic: string): Promise<string> {
+export async function exportOf(visitor: Visitor, topic: string): Promise<string> {
   await visitor.open(`topics/${topic}`);
   await visitor.click('Export');
   const [download] = await Promise.all([

@@ -37,7 +37,7 @@ const commit = async (client: Client, group: string, topic: string, offset: numb
   allSucceeded(await commitOffsets(client, group, [{ topic, partition: 0, offset }]));
 
 /** The server handles the next such call, and the page gets an error in place of the response. */
-const loseResponse = (visitor: Visitor, call: string): Promise<unknown> =>
+export const loseResponse = (visitor: Visitor, call: string): Promise<unknown> =>
   visitor.page.evaluate(`{
     const send = fetch;
     window.fetch = async (url, options) => {

@@ -42,7 +42,7 @@ test.each(Object.entries(FRONT_ENDS))('%s fails for a finding, unless its kind i
   expect(await failureOf(started, {})).toBe('');
   await writeUnsafely(started, 'shop\x1b[2J\x9b');
   expect(await failureOf(started, { allow: ['read-aborted'] })).toMatch(
-    /warning unsafe-acks, client "shop\\u001b\[2J\\u009b"\n.*orders with acks=1.*\n {2}Fix: Set acks=all.\n {2}Request: .* Produce v9/,
+    /warning unsafe-acks, client "shop\\u001b\[2J\\u009b", at \S+Z\n.*orders with acks=1.*\n {2}Fix: Set acks=all.\n {2}Request: .* Produce v9/,
   );
   expect(await failureOf(started, { allow: ['unsafe-acks'] })).toBe('');
   expect(await failureOf(started, { allow: ['unsafe-ack' as 'unsafe-acks'] })).toMatch(/read-aborted/);
@@ -73,7 +73,7 @@ test('keeps 1,000 findings of a kind, says that there are more, and fails a test
     { kind: 'incomplete', count: 20, evidence: { kind: 'unsafe-acks' } },
   ]);
   const text = await started.assertNoFindings().then(() => '', String);
-  expect(text).toMatch(/2 findings [^]*, 1000 times\n.*\n {2}The same for 1000 topics: orders-\d+, /);
+  expect(text).toMatch(/2 findings [^]*, 1000 times, last at \S+Z\n.*\n {2}The same for 1000 topics: orders-\d+, /);
   expect(text.split('\n').length).toBeLessThan(20);
 });
 
@@ -109,7 +109,7 @@ test('the console shows the findings', async () => {
     ]);
     const xml = readFileSync(path, 'utf8');
     rmSync(folder, { recursive: true });
-    expect(xml).toMatch(/tests="16" failures="1" errors="0" skipped="1"/);
+    expect(xml).toMatch(/tests="17" failures="1" errors="0" skipped="1"/);
     expect(xml).toMatch(/name="unsafe-acks"><failure type="warning".*&#60;shop&#62;/);
   }, 120_000);
 

@@ -138,7 +138,7 @@ test('a Writer of kafka-go, which has no id, gets advice in its own terms', asyn
   const topicData = [{ name: 'orders', partitionData: [{ index: 0, records: batchOf(['coffee']) }] }];
   await wire.request(Produce, 7, { acks: 1, timeoutMs: 1_000, topicData }, '');
   wire.close();
-  await expect(started.assertNoFindings()).rejects.toThrow(/client without an id\n.*\n.*kafka\.RequireAll/);
+  await expect(started.assertNoFindings()).rejects.toThrow(/client without an id, .*\n.*\n.*kafka\.RequireAll/);
 });
 
 test('a first send that needs a retry on Apache Kafka gets a warning, which does not fail the run', async () => {

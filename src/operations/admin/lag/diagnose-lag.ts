@@ -123,10 +123,14 @@ export async function judgeGroups(
           ((group.members.length > 0 || each.silent !== undefined) && unread-- > 0)),
     );
     if (doubtful.length > 0) await readNext(client, doubtful, bounds, watch, deadline.leftMs);
-    if (lagging.length > 0 && group.members.length > 0)
-      await recall(client, group, examine(group, bounds, watch, []), watch);
   }
-  const held = await Promise.all(waiting.map(({ group, watch }) => heldOffsets(client, group, watch)));
+  const held = await Promise.all(
+    waiting.map(async ({ group, lagging, watch }) => {
+      if (lagging.length > 0 && group.members.length > 0)
+        await recall(client, group, examine(group, bounds, watch, []), watch);
+      return heldOffsets(client, group, watch);
+    }),
+  );
   return new Map(
     await mapInSlices(client.clock, waiting.entries(), ([at, { group, watch }]) => {
       const examined = examine(group, bounds, watch, held[at] ?? []);

@@ -17,6 +17,8 @@ import { isBehind, isRecent, stuckMsOf, type ExaminedPartition } from './lag-cau
 import { MIN_WATCH_MS, type LagWatch } from './lag-watch.ts';
 import { firstUnreadOffset, type GroupLag } from './lag.ts';
 
+const LIST_MS = 3_000;
+
 /** A partition at a time in the past. */
 type Moment = TopicPartition & { readonly agoMs: number };
 
@@ -41,13 +43,13 @@ export async function recall(
   /** The end of each partition at its moment, and how long ago the next record came. */
   const endsAt = async (moments: readonly Moment[]) => {
     const listed = new Map<Moment, ListedOffset | undefined>();
-    for (const [agoMs, some] of Map.groupBy(moments, (each) => each.agoMs)) {
-      const results = await listOffsets(client, some, Math.max(0, nowMs - agoMs), {
-        timeoutMs: MIN_WATCH_MS / 10,
-        withFirstFetches: true,
-      });
-      for (const [at, moment] of some.entries()) listed.set(moment, results[at]);
-    }
+    const options = { timeoutMs: LIST_MS, withFirstFetches: true } as const;
+    await Promise.all(
+      [...Map.groupBy(moments, (each) => each.agoMs)].map(async ([agoMs, some]) => {
+        const results = await listOffsets(client, some, Math.max(0, nowMs - agoMs), options);
+        for (const [at, moment] of some.entries()) listed.set(moment, results[at]);
+      }),
+    );
     return moments.map((moment) => {
       const { offset = -1, timestamp = -1, quietMs = 0 } = listed.get(moment) ?? {};
       const end = offset < 0 ? (partitionOf(moment)?.end ?? 0) : offset;

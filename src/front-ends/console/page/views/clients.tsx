@@ -88,7 +88,7 @@ export function ClientsPage(): JSX.Element {
   const clients = useCall('clients', {}, LIVE_MS);
   const [matches, { query }] = [useFilter(), useRoute()];
   const gap = useGap('clientsGap');
-  const hasFindings = useCall('status', {}).data?.hasFindings;
+  const { hasFindings, hasControl } = useCall('status', {}).data ?? {};
   const shown = (clients.data ?? []).filter(
     ({ clientId, software, principal, address, lastError, facts }) =>
       matches(clientId, software, principal, address, lastError?.name ?? '', ...(facts ?? []).flat()) &&
@@ -102,7 +102,7 @@ export function ClientsPage(): JSX.Element {
         connected !== undefined && (
           <>
             <span>{counted(connected, 'client')} connected</span>
-            {!hasFindings && <span>watched since the console was first opened, or with --control since the start</span>}
+            {!hasFindings && !hasControl && <span>watched since the console was first opened</span>}
           </>
         )
       }
