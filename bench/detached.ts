@@ -200,10 +200,11 @@ for (const [name, run] of Object.entries(WORKLOADS)) {
   const ratios: number[] = [];
   // The first round warms up.
   for (let round = 0; round <= Number(options.rounds); round++) {
+    // Both run at the same time, so that other load on the machine slows both.
     const order = round % 2 === 0 ? [foreground, detached] : [detached, foreground];
-    const times = new Map<Started, number>();
-    for (const each of order) times.set(each, await run(each));
-    if (round > 0) ratios.push((times.get(detached) ?? NaN) / (times.get(foreground) ?? NaN));
+    const times = await Promise.all(order.map(run));
+    const timeOf = (broker: Started): number => times[order.indexOf(broker)] ?? NaN;
+    if (round > 0) ratios.push(timeOf(detached) / timeOf(foreground));
   }
   const range = `${Math.min(...ratios).toFixed(2)}–${Math.max(...ratios).toFixed(2)}`;
   console.log(`| CPU time: ${name} | ${median(ratios).toFixed(2)} (${range}) |`);

@@ -56,6 +56,7 @@ export class ConsoleApp {
   readonly #hasProxy: boolean;
   readonly #sessions: Sessions;
   readonly #files = new PageFiles();
+  #isUsed = false;
 
   /** @param hasProxy whether browsers reach the console through a proxy, which hides their addresses */
   constructor(target: ConsoleTarget, logger: Logger, hasProxy: boolean) {
@@ -63,13 +64,14 @@ export class ConsoleApp {
     this.#target = target;
     this.#logger = logger;
     this.#sessions = new Sessions(target);
-    // Starts the recording of the clients' errors.
-    void target.activity?.();
   }
 
   readonly answer: RequestHandler = async (request, client) => {
     try {
       if (request.method === 'GET' || request.method === 'HEAD') return await this.#files.answer(request);
+      // The first call starts the watch of clients. `ottla status` only gets the page.
+      if (!this.#isUsed) void this.#target.activity?.();
+      this.#isUsed = true;
       return json(200, await this.#call(request, client));
     } catch (error) {
       const failure = failureOf(error as Error);
