@@ -43,7 +43,13 @@ export function explainCommand(): Command {
   const clients = new Command('clients')
     .description('show what each client writes and reads, what it was refused, and what it waits for')
     .option('--json', 'print all clients as JSON')
-    .action((_, command: Command) => print(command, { operation: 'explain' }));
+    .allowExcessArguments()
+    .action((_, command: Command) => {
+      // As the default, it also gets the words of a misspelt command.
+      const [word] = command.args;
+      if (word !== undefined) explain.error(`error: unknown command '${word}'; use clients, group or findings`);
+      return print(command, { operation: 'explain' });
+    });
   const group = new Command('group')
     .description('show why a consumer group rebalanced, how long it took, and which member was last')
     .argument('<name>', 'the group id')
@@ -56,7 +62,7 @@ export function explainCommand(): Command {
       await checkKinds(command, allow);
       await print(command, { operation: 'findings', allow });
     });
-  const explain = new Command('explain').description(
+  const explain: Command = new Command('explain').description(
     "explain what happened in the project's broker, or in one with --control",
   );
   for (const command of [clients, group, findings])

@@ -23,7 +23,7 @@ export const FINDING_KINDS: readonly FindingKind[] = [
 ];
 
 export const LONG_RUNNING_NOTE =
-  'A broker that keeps its data checks only refused-write, unsafe-acks, connection-churn, poll-interval-exceeded, left-without-leaving ' +
+  'A long-running broker checks only refused-write, unsafe-acks, connection-churn, poll-interval-exceeded, left-without-leaving ' +
   'and needs-older-kafka. `ottla run` checks all kinds.';
 
 /** To allow a kind also allows that its check is incomplete. */

@@ -49,7 +49,7 @@ test('a refused write is found although its producer waits for no response', asy
 
 test('an injected error is no finding, and the screen says that it was injected', async () => {
   const started = await broker({ topics });
-  await started.addFault({ api: 'Produce', error: 'MESSAGE_TOO_LARGE' });
+  started.addFault({ api: 'Produce', error: 'MESSAGE_TOO_LARGE' });
   await expect(send(await new Clients(started).producer(), 'invoices', 'small')).rejects.toThrow();
   expect(await kindsOf(started)).toEqual([]);
   expect(await explained(started)).toMatch(/MESSAGE_TOO_LARGE .*: a fault of the test/);
