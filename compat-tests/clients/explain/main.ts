@@ -56,6 +56,8 @@ async function prepare(servers: string): Promise<() => Promise<void>> {
   const kafka = kafkaAt(servers, 'admin', { sasl: { mechanism: 'plain', username: 'admin', password: 'secret' } });
   const admin = kafka.admin();
   await admin.createTopics({
+    // The wait of kafkajs fails at a broker that does not know a topic yet. Its producers retry.
+    waitForLeaders: false,
     topics: cells.map(({ name, partitions = 1, configs = {} }) => ({
       topic: name,
       numPartitions: partitions,

@@ -60,7 +60,8 @@ export const OTTLA_TASKS: readonly Task[] = [
       await visitor.click('Advance');
       await visitor.sees('1 h ahead');
       await visitor.open('clients');
-      await visitor.seesRow('Clients', MARKUP, 'MESSAGE_TOO_LARGE');
+      await visitor.seesRow('Clients', MARKUP, 'CONNECTION_CLOSED');
+      await visitor.sees(/MESSAGE_TOO_LARGE .*: a fault of the test/);
       await producer.disconnect();
     },
   ],

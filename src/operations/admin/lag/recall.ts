@@ -40,6 +40,7 @@ export async function recall(
   if (standing.length === 0) return;
 
   const partitionOf = byPartition(partitions);
+  const errors: unknown[] = [];
   /** The end of each partition at its moment, and how long ago the next record came. */
   const endsAt = async (moments: readonly Moment[]) => {
     const listed = new Map<Moment, ListedOffset | undefined>();
@@ -47,6 +48,7 @@ export async function recall(
     await Promise.all(
       [...Map.groupBy(moments, (each) => each.agoMs)].map(async ([agoMs, some]) => {
         const results = await listOffsets(client, some, Math.max(0, nowMs - agoMs), options);
+        errors.push(...results.flatMap(({ error }) => error ?? []));
         for (const [at, moment] of some.entries()) listed.set(moment, results[at]);
       }),
     );
@@ -87,6 +89,7 @@ export async function recall(
   });
   // A poll can begin one interval of automatic commits after the last commit.
   const polled = await endsAt(stands.map((each) => ({ ...each, agoMs: each.agoMs - MIN_WATCH_MS / 2 })));
+  if (errors.length > 0) return;
   const works = stands.map((each, at) => ({
     ...each,
     work: Math.max(1, (polled[at]?.end ?? 0) - firstUnreadOffset(each)),
