@@ -84,8 +84,9 @@ export async function recall(
   const stands = standing.map((each, at) => {
     const { end = 0, nextAgoMs, quietMs = 0 } = sinceCommit[at] ?? {};
     const cameAgoMs = end > firstUnreadOffset(each) ? each.agoMs : (nextAgoMs ?? 0);
+    const ageMs = each.ageMs === undefined ? 0 : each.ageMs + nowMs - group.atMs;
     const isTimely = atLastWrite[at]?.nextAgoMs !== undefined;
-    return { ...each, agoMs: Math.min(each.agoMs, isTimely ? Math.min(cameAgoMs, each.ageMs ?? 0) : quietMs) };
+    return { ...each, agoMs: Math.min(each.agoMs, isTimely ? Math.min(cameAgoMs, ageMs) : quietMs) };
   });
   // A poll can begin one interval of automatic commits after the last commit.
   const polled = await endsAt(stands.map((each) => ({ ...each, agoMs: each.agoMs - MIN_WATCH_MS / 2 })));
