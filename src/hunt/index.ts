@@ -11,8 +11,10 @@ import type { HuntOptions, Session } from './results/options.ts';
 import type { Baseline } from './results/run.ts';
 import type { Problem, Verdict } from './results/verdict.ts';
 import { learn } from './search/learning.ts';
+import { obstacleToPartitions } from './search/partitions.ts';
 import { Search, tryPlan } from './search/search.ts';
 import { shrink } from './search/shrinking.ts';
+import { PARTITIONS } from './service/input-order.ts';
 
 export { idsNamed } from './faults/kinds.ts';
 export type { HuntFlags } from './results/options.ts';
@@ -77,6 +79,12 @@ async function huntIn(session: Session): Promise<Hunted> {
   if (refusal !== undefined) return { result: inconclusive(refusal) };
   const baseline = await learn(session);
   if ('outcome' in baseline) return { result: baseline };
+  const obstacle = await obstacleToPartitions(session, baseline);
+  if (obstacle !== undefined) {
+    session.say(`${obstacle}, so the hunt starts again with --config ${PARTITIONS}=1`);
+    const config = new Map(session.options.config).set(PARTITIONS, '1');
+    return huntIn({ ...session, options: { ...session.options, config } });
+  }
   const search = new Search(session, baseline, given);
   const verdict = await search.run();
   if ('outcome' in verdict) return { result: verdict };
@@ -91,10 +99,8 @@ async function huntIn(session: Session): Promise<Hunted> {
   }
   const { plan, faults } = verdict.run;
   const ofRun = `The run had ${counted(faults.length, 'fault')} (${plan.name}).`;
-  return {
-    result: found(problem.headline, [...lines, '', ofRun, ...saveFaults(options, faults)]),
-    replay: () => replay(session, search.baseline, verdict),
-  };
+  const result = found(problem.headline, [...lines, '', ofRun, ...saveFaults(options, faults)]);
+  return faults.length > 1 ? { result, replay: () => replay(session, search.baseline, verdict) } : { result };
 }
 
 /** Returns the lines with the command that repeats them. If the file cannot be written, they also have its content. */

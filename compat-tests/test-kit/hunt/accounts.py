@@ -11,6 +11,7 @@ import formats
 SERVICE, VARIANT = sys.argv[1:]
 HAS_BUG = VARIANT == "bug"
 ADD = "insert into results values (%(account)s, %(amount)s) on conflict (name) do update set amount = results.amount + excluded.amount"
+MARK = "insert into seen values (%(partition)s, %(offset)s) on conflict do nothing"
 
 consumer = Consumer(
     {
@@ -53,7 +54,7 @@ def parse(message):
     order = formats.read(message.value())
     if order is None:
         raise ValueError("the record has no value")
-    return {**order, "offset": message.offset()}
+    return {**order, "partition": message.partition(), "offset": message.offset()}
 
 
 def orders_in(messages):
@@ -98,7 +99,7 @@ def summing(messages):
     """Adds the amount of a record again when it gets the record again."""
 
     def add(cursor, order):
-        cursor.execute("insert into seen values (%(offset)s) on conflict do nothing", order)
+        cursor.execute(MARK, order)
         if HAS_BUG or cursor.rowcount == 1:
             cursor.execute(ADD, order)
 
@@ -110,10 +111,10 @@ def buffering(messages):
     """Appends the records to its buffer again before each retry."""
 
     def flush(cursor, buffer):
-        cursor.execute("lock seen; select coalesce(max(position), -1) from seen")
-        (done,) = cursor.fetchone()
-        new = [order for order in buffer if order["offset"] > done]
-        cursor.executemany(ADD + "; insert into seen values (%(offset)s) on conflict do nothing", new)
+        cursor.execute("lock seen; select part, max(position) from seen group by part")
+        done = dict(cursor.fetchall())
+        new = [order for order in buffer if order["offset"] > done.get(order["partition"], -1)]
+        cursor.executemany(f"{ADD}; {MARK}", new)
 
     orders = list(orders_in(messages))
     buffer = list(orders)

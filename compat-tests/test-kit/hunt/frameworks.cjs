@@ -10,8 +10,8 @@ const pool = new Pool({ connectionString: process.env.DATABASE_URL });
 const log = (error) => console.log(error.message);
 pool.on('error', log).on('connect', (client) => client.on('error', log));
 
-const noteDelivery = (offset) =>
-  appendFileSync(process.env.SERVICE_LOG, `${JSON.stringify({ atMs: Date.now(), got: Number(offset) })}\n`);
+const noteDelivery = (partition, offset) =>
+  appendFileSync(process.env.SERVICE_LOG, `${JSON.stringify({ atMs: Date.now(), got: `${partition} ${offset}` })}\n`);
 
 async function insist(work) {
   for (; ; await sleep(300))
@@ -29,7 +29,7 @@ async function catching() {
   const { Ctx, EventPattern, Payload, Transport } = require('@nestjs/microservices');
   class Orders {
     async store(order, context) {
-      noteDelivery(context.getMessage().offset);
+      noteDelivery(context.getPartition(), context.getMessage().offset);
       if (order?.id === undefined) return;
       const insert = () =>
         pool.query('insert into results values ($1, $2) on conflict do nothing', [order.id, order.amount]);
@@ -52,12 +52,13 @@ async function catching() {
 async function resuming() {
   const { Consumer } = require('@platformatic/kafka');
   const ADD = `insert into results values ($1, $2) on conflict (name) do update set amount = results.amount + excluded.amount`;
-  async function add(messages) {
+  const DONE = 'select coalesce(max(position), -1) as done from seen where part = $1';
+  async function add(partition, messages) {
     const client = await pool.connect();
     try {
       for (let batch = messages, isOpen = false; ; isOpen = hasBug) {
         if (!isOpen) await client.query('rollback; begin; lock seen');
-        const [{ done }] = (await client.query('select coalesce(max(position), -1) as done from seen')).rows;
+        const [{ done }] = (await client.query(DONE, [partition])).rows;
         let bad;
         for (const message of batch.filter(({ offset }) => offset > done)) {
           const order = await Promise.try(JSON.parse, message.value ?? '').catch(log);
@@ -68,7 +69,9 @@ async function resuming() {
         if (bad === undefined) break;
         batch = batch.filter((message) => message !== bad);
       }
-      await client.query(`insert into seen values (${messages.at(-1).offset}) on conflict do nothing; commit`);
+      await client.query(
+        `insert into seen values (${partition}, ${messages.at(-1).offset}) on conflict do nothing; commit`,
+      );
     } finally {
       client.release(true);
     }
@@ -81,11 +84,13 @@ async function resuming() {
     fallbackMode: 'earliest',
   });
   for await (const first of stream) {
-    const batch = [first];
-    while (stream.readableLength > 0) batch.push(stream.read());
-    for (const { offset } of batch) noteDelivery(offset);
-    await insist(() => add(batch));
-    await batch.at(-1).commit();
+    const messages = [first];
+    while (stream.readableLength > 0) messages.push(stream.read());
+    for (const [partition, batch] of Map.groupBy(messages, (message) => message.partition)) {
+      for (const { offset } of batch) noteDelivery(partition, offset);
+      await insist(() => add(partition, batch));
+      await batch.at(-1).commit();
+    }
   }
 }
 
@@ -102,7 +107,7 @@ async function resolving() {
     eachBatchAutoResolve: false,
     eachBatch: async ({ batch, resolveOffset }) => {
       const writes = batch.messages.map(async ({ offset, value }) => {
-        noteDelivery(offset);
+        noteDelivery(batch.partition, offset);
         const order = await Promise.try(JSON.parse, value ?? '').catch(log);
         if (order)
           await pool.query('insert into results values ($1, $2) on conflict do nothing', [order.id, order.amount]);

@@ -13,9 +13,9 @@ BROKERS = os.environ["KAFKA_BROKERS"]
 connection = None
 
 
-def orders_in(value, offset):
+def orders_in(value, partition, offset):
     with open(os.environ["SERVICE_LOG"], "a") as log:
-        log.write(json.dumps({"atMs": time.time() * 1000, "got": offset}) + "\n")
+        log.write(json.dumps({"atMs": time.time() * 1000, "got": f"{partition} {offset}"}) + "\n")
     try:
         return [json.loads(value or "")]
     except ValueError as error:
@@ -54,7 +54,7 @@ def faststream(policy, write):
 
     @broker.subscriber("orders", group_id="rows", auto_offset_reset="earliest", ack_policy=AckPolicy[policy], decoder=raw)
     async def handle(message: KafkaMessage):
-        await asyncio.to_thread(write, orders_in(message.raw_message.value, message.raw_message.offset))
+        await asyncio.to_thread(write, orders_in(message.raw_message.value, message.raw_message.partition, message.raw_message.offset))
 
     asyncio.run(FastStream(broker).run())
 
@@ -76,7 +76,7 @@ def sinking():
 
     class Rows(BatchingSink):
         def write(self, batch):
-            orders = [order for item in batch for order in orders_in(item.value, item.offset)]
+            orders = [order for item in batch for order in orders_in(item.value, batch.partition, item.offset)]
             try:
                 (store if HAS_BUG else insist)(orders)
             except psycopg2.Error as error:

@@ -87,17 +87,18 @@ function remembering() {
 /** At SIGTERM, commits all that it has received, and does not wait for its worker. */
 function closing() {
   let worker = Promise.resolve();
-  let received;
-  const commit = (position) => consumer.commitOffsets([position]).catch(() => {});
+  const received = new Map();
+  const commit = (...positions) => consumer.commitOffsets(positions).catch(() => {});
   process.on('SIGTERM', async () => {
-    if (hasBug && received) await commit(received);
+    if (hasBug) await commit(...received.values());
     process.exit();
   });
   return {
     autoCommit: false,
     eachMessage: async ({ topic, partition, message: { value, offset } }) => {
       const order = parse(value);
-      const position = (received = { topic, partition, offset: String(Number(offset) + 1) });
+      const position = { topic, partition, offset: String(Number(offset) + 1) };
+      received.set(partition, position);
       worker = worker
         .then(() => sleep(40))
         .then(() => order && bill(order))

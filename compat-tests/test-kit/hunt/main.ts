@@ -2,7 +2,7 @@
  * Runs `ottla hunt` on the programs of subjects.ts and services.ts. A bug must be found within the default five minutes, and a
  * correct program must stay clean. By default, only the hunts of `SHORT` run. `--all` runs a whole search on every program, with one round
  * of runs for correct ones, and `--long` gives those 100 runs. An argument selects the programs whose name matches it. Each report is checked against the logs.
- * `--times` hunts each bug up to its first finding, and prints the times. `--only` chooses kinds of fault, and `--at-once` the number of hunts.
+ * `--times` hunts each program with the default flags, a bug up to its first finding, and prints the times and their medians. `--only` chooses kinds of fault, and `--at-once` the number of hunts.
  */
 import { deepStrictEqual, match, ok } from 'node:assert';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -70,8 +70,21 @@ const FORGERIES: readonly (readonly [RegExp, string])[] = [
   [/^Timeline/gm, 'Cause: unknown\n$&'],
 ];
 
-/** The time until the report of each bug, and the load average of the minute before it. */
-const times: { readonly name: string; readonly seconds: number; readonly load: number }[] = [];
+const MOMENTS = ['the first line that names the record', 'FOUND', 'a pass'] as const;
+/** With the load average of the last minute of the hunt. */
+const times: {
+  readonly name: string;
+  readonly moment: (typeof MOMENTS)[number];
+  readonly seconds: number;
+  readonly load: number;
+}[] = [];
+
+/** When the run of the finding has named a late result. The lines of other runs do not count, because their results came after all. */
+function secondsToLateResult(progress: string, report: string): number | undefined {
+  const plan = /^The run had \d+ faults? \((.*)\)\.$/m.exec(report)?.[1];
+  const line = progress.split('\n').findLast((each) => each.includes(`, ${plan}: so far `));
+  return line === undefined ? undefined : Number(/\d+/.exec(line)?.[0]);
+}
 
 async function check({ name, explanation, words, variables }: Subject): Promise<void> {
   const own = mkdtempSync(join(folder, 'hunt-'));
@@ -85,16 +98,17 @@ async function check({ name, explanation, words, variables }: Subject): Promise<
   const kind = given.includes('--dependency') ? 'dependency' : given.includes('--app') ? 'service' : 'command';
   const runs = options.long ? 100 : RUNS_OF_ROUND[kind];
   const limits =
-    explanation === undefined && !given.some((word) => word.startsWith('--only'))
+    explanation === undefined && !options.times && !given.some((word) => word.startsWith('--only'))
       ? ['--runs', String(runs), '--time', '2h']
       : [];
   const flags = ['--contents', file('topics.json'), '--save', savedFile, ...limits, ...(isShort ? SHORT_WAIT : [])];
   const command = [process.execPath, join(repository, 'dist/cli/main.js'), 'hunt', ...flags, ...given];
   const lines: string[] = [];
+  /** Until the first line of the report. */
+  let seconds = 0;
   const args = ['-c', 'exec "$@" 2> "$0"', progressFile, ...command];
   const hunt = new Program(name, { command: 'sh', args, env }, (line) => {
-    if (line.startsWith('FOUND'))
-      times.push({ name, seconds: Math.round((Date.now() - startMs) / 1_000), load: loadavg()[0] as number });
+    if (lines.join('') === '') seconds = Math.round((Date.now() - startMs) / 1_000);
     if (options.times && line.startsWith('  ottla hunt')) void hunt.stop();
     lines.push(line);
   });
@@ -104,8 +118,17 @@ async function check({ name, explanation, words, variables }: Subject): Promise<
   const report = lines.join('\n');
   const progress = readFileSync(progressFile, 'utf8');
   console.log(`${name}:\n${progress}${report}`.replaceAll('\n', '\n    '));
-  if (!options.times) deepStrictEqual(code, explanation === undefined ? 0 : 3);
-  if (explanation !== undefined) match(report, explanation);
+  if (!options.times || explanation === undefined) deepStrictEqual(code, explanation === undefined ? 0 : 3);
+  const load = loadavg()[0] as number;
+  if (explanation === undefined) times.push({ name, moment: 'a pass', seconds, load });
+  else {
+    match(report, /^FOUND/m);
+    times.push(
+      { name, moment: MOMENTS[0], seconds: secondsToLateResult(progress, report) ?? seconds, load },
+      { name, moment: 'FOUND', seconds, load },
+    );
+    match(report, explanation);
+  }
   const saved = existsSync(savedFile) ? readFileSync(savedFile, 'utf8') : '';
   const evidence = { runs: readRuns(log), progress, saved };
   deepStrictEqual(falseLinesOf({ ...evidence, report }), []);
@@ -117,8 +140,14 @@ async function check({ name, explanation, words, variables }: Subject): Promise<
 
 function printTimes(): void {
   const sorted = times.toSorted((one, other) => one.seconds - other.seconds);
-  for (const { name, seconds, load } of sorted) console.log(`${seconds} s at load ${load.toFixed(1)}: ${name}`);
-  console.log(`The median time to the first finding is ${sorted[sorted.length >> 1]?.seconds} s.`);
+  const groups = MOMENTS.map((moment) => sorted.filter((each) => each.moment === moment));
+  for (const { name, moment, seconds, load } of groups.flat())
+    console.log(`${seconds} s to ${moment} at load ${load.toFixed(1)}: ${name}`);
+  for (const group of groups) {
+    const median = group[group.length >> 1];
+    if (median !== undefined)
+      console.log(`The median of ${group.length} hunts is ${median.seconds} s to ${median.moment}.`);
+  }
 }
 
 // The services keep their state in the current folder.
@@ -130,7 +159,7 @@ await Promise.all(
   [...SUBJECTS, ...SERVICE_SUBJECTS]
     .filter(({ name }) => new RegExp(positionals[0] ?? '').test(name) && kindsOf(name) !== undefined)
     // The formats repeat bugs, with a chosen kind of fault.
-    .filter(({ name, explanation }) => !options.times || (explanation !== undefined && !name.startsWith('format')))
+    .filter(({ name }) => !options.times || !name.startsWith('format'))
     .map((subject) => {
       const what = `${subject.name} ${subject.explanation === undefined ? 'stays clean' : 'is found, and its report is true'}`;
       return slots.run(() => tally.check(what, () => check(subject), LIMIT_MS));

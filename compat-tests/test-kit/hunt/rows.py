@@ -11,7 +11,7 @@ from kafka.errors import KafkaError
 SERVICE, VARIANT = sys.argv[1:]
 HAS_BUG = VARIANT == "bug"
 INSERT = "insert into results values (%(id)s, %(amount)s) on conflict do nothing"
-MARK = "insert into seen values (%(offset)s) on conflict do nothing"
+MARK = "insert into seen values (%(partition)s, %(offset)s) on conflict do nothing"
 connection = None
 
 
@@ -69,7 +69,7 @@ def clearing(orders):
 def orders_in(records):
     for record in records:
         try:
-            yield {**json.loads(record.value or ""), "offset": record.offset}
+            yield {**json.loads(record.value or ""), "partition": record.partition, "offset": record.offset}
         except ValueError as error:
             print(error)
 
@@ -79,8 +79,10 @@ consumer = KafkaConsumer(
 )
 while True:
     try:
-        for batch in consumer.poll(timeout_ms=1000).values():
+        batches = consumer.poll(timeout_ms=1000).values()
+        for batch in batches:
             globals()[SERVICE](orders_in(batch))
+        if batches:
             consumer.commit()
     except KafkaError as error:
         print(error)

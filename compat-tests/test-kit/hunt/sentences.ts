@@ -84,8 +84,8 @@ const checkReplays: Check = ([failures, count], evidence) => {
   );
 };
 
-const deliveriesOf = ({ run }: Evidence, offset: string | undefined): number =>
-  run.entries.filter(({ got }) => got === Number(offset)).length;
+const deliveriesOf = ({ run }: Evidence, [offset, , partition]: Words): number =>
+  run.entries.filter(({ got }) => got === `${partition} ${offset}`).length;
 const countOf = (times = 'never'): number => Number.parseInt(times) || ['never', 'once', 'twice'].indexOf(times);
 
 const AMOUNT = String.raw`\d+ (?:lines? of the results|records? of \S+)`;
@@ -97,6 +97,8 @@ const SENDER = String.raw`(?:instance \d+(?: or \d+)*|\S.*)`;
 const REQUEST = String.raw`(?:one|the \d+(?:st|nd|rd|th)) (\w+) request of ".*"`;
 const QUERY = String.raw`(?:"(.*?)(?:\.\.\.)?"|a request that may be a sign-in|a request without readable text)`;
 const AT_QUERY = String.raw`FAULT: at (?:".*"|a request that may be a sign-in|a request without readable text), `;
+
+const inputPlaceIn = (report: string): Words => new RegExp(`^Input: +${PLACE}`, 'm').exec(report)?.slice(1) ?? [];
 
 /** A pattern for a whole line. Headings, advice and facts that no log has are without a check. */
 type Sentence = readonly [pattern: string, check?: Check];
@@ -224,6 +226,27 @@ export const TIMELINE: readonly Sentence[] = [
       return Math.abs(Number(to) - Number(from) - Number(seconds)) * 1_000 <= TOLERANCE_MS.process;
     },
   ],
+  [
+    String.raw`(?:the brokers can be reached|\S+ has a leader) again`,
+    (_, { report }) => {
+      const [, from, seconds, to] =
+        /([\d.]+) s {2}FAULT: .* (?:leader|reached) for (\d+) s,[^]*? ([\d.]+) s {2}.* (?:leader|reached) again/.exec(
+          report,
+        ) ?? [];
+      return Math.abs(Number(to) - Number(from) - Number(seconds)) * 1_000 <= TOLERANCE_MS.brokers;
+    },
+  ],
+  [String.raw`the hanging connection to \S+ breaks`, (_, evidence) => disconnects(evidence)],
+  [
+    String.raw`instance \d+ sends its last (?:request to the brokers, (\w+),|Fetch request,) and gets .*\. It still runs at ([\d.]+) s`,
+    ([api, seconds], { run }) => {
+      const endMs = (run.entries[0]?.atMs ?? 0) + Number(seconds) * 1_000 - TOLERANCE_MS.process;
+      const last = run.requests.findLast(
+        (each) => (api !== undefined || each.api === 'Fetch') && Date.parse(each.at) < endMs,
+      );
+      return near(last === undefined ? [] : [Date.parse(last.at)]);
+    },
+  ],
   [String.raw`the input has the new schema id (\d+) in place of \d+ from now on`],
   [
     String.raw`FAULT: the application is killed just (?:before|after) ${REQUEST}`,
@@ -279,7 +302,7 @@ const FINDING: readonly Sentence[] = [
   [String.raw`FOUND: ${AMOUNT} (?:has|have) a value that no calm run has\.`],
   [String.raw`FOUND: (?:records of \S+ are (?:lost|out of order)|(?:the results have|\S+ has) \d+ duplicates?)\.`],
   [
-    String.raw`FOUND: the (?:command exited with \d+|command did not end|application did not finish its input)(?:, with ${MISSING})?\.`,
+    String.raw`FOUND: the (?:command exited with \d+|command did not end|application (?:did not finish its input|fetched all its input, and then made no progress))(?:, with ${MISSING})?\.`,
   ],
   [String.raw`FOUND: the application stops at the (?:tombstone|bad record), with (?:${MISSING}|wrong results)\.`],
   [
@@ -304,21 +327,22 @@ const FINDING: readonly Sentence[] = [
     ([offset, topic, index, text = '', times], evidence) => {
       const record = JSON.stringify(evidence.run.recordAt(offset, topic, index) ?? null);
       const id = /order-\d+/.exec(text)?.[0] ?? 'value';
-      return new RegExp(`${id}(?!\\d)`).test(record) && (!times || deliveriesOf(evidence, offset) <= countOf(times));
+      return (
+        new RegExp(`${id}(?!\\d)`).test(record) &&
+        (!times || deliveriesOf(evidence, [offset, topic, index]) <= countOf(times))
+      );
     },
   ],
   [String.raw`Input: +${GROUP}| +and \d+ more`],
   [
     String.raw`Batch: +it came with offset (\d+), which has .*`,
-    ([offset], { run, report }) =>
-      run.recordAt(offset, ...(new RegExp(`^Input: +${PLACE}`, 'm').exec(report)?.slice(2) ?? [])) !== undefined,
+    ([offset], { run, report }) => run.recordAt(offset, ...inputPlaceIn(report).slice(1)) !== undefined,
   ],
   [String.raw`Timeline(?:, without \d+ earlier faults?)?:`],
   [
     String.raw`The input ${DELIVERED}\.`,
     // A client can drop a delivery before the service sees it, but cannot invent one.
-    ([times], evidence) =>
-      deliveriesOf(evidence, /^Input: +offset (\d+)/m.exec(evidence.report)?.[1]) <= countOf(times),
+    ([times], evidence) => deliveriesOf(evidence, inputPlaceIn(evidence.report)) <= countOf(times),
   ],
   [String.raw`Of the ${GROUP}, (?:none was|1 was|\d+ were) delivered more than once(?:, and \d+ never)?\.`],
   [
@@ -327,6 +351,14 @@ const FINDING: readonly Sentence[] = [
       Number(actual) - Number(expected) === Number(difference) * (direction === 'higher' ? 1 : -1),
   ],
   [String.raw`--results printed the expected line before the (?:restart|frozen instance woke up)\.`],
+  [
+    String.raw`All \d+ of these results (?:have their input in|were sent to) one partition, (\S+)-(\d+)\.`,
+    ([topic, index], evidence) => {
+      const records = evidence.run.entries.findLast((each) => each.topic === topic)?.records ?? [];
+      const others = JSON.stringify(records.filter(({ partition }) => partition !== Number(index)));
+      return missingIn(evidence.run, evidence)?.every((line) => !others.includes(`${line.split(/[| ]/)[0]}\\"`));
+    },
+  ],
   [String.raw`--results does not print the expected line at the end\.`],
   [String.raw`The result is at ${PLACE}, in a transaction that was not committed\.`],
   [
@@ -395,6 +427,7 @@ const PASS: readonly Sentence[] = [
   ],
   [String.raw`\S+ is not compared, because the calm runs wrote different numbers of records to it\.`],
   [String.raw`Even without faults, \d+ records gave only .*|The relay of \S+ has had .*`],
+  [String.raw`Each topic has its input in one partition, .*`],
   [String.raw`The application committed no offset in a calm run\. .*`],
 ];
 

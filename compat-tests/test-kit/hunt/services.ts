@@ -74,7 +74,7 @@ const IN_EACH_FORMAT: readonly (readonly [program: string, service: string, kind
 ];
 
 const TABLES = `create table results (name text primary key, amount int, position int);
-  create table seen (position int primary key)`;
+  create table seen (part int, position int, primary key (part, position))`;
 
 let database: Promise<Postgres> | undefined;
 

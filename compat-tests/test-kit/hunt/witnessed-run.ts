@@ -43,8 +43,8 @@ export interface Entry {
   readonly exitCode?: number;
   /** The process has not run from then until now. */
   readonly pausedMs?: number;
-  /** The offset of a record that the service has begun to process. */
-  readonly got?: number;
+  /** The partition and the offset of a record that the service has begun to process. */
+  readonly got?: string;
   readonly id?: string;
   readonly request?: BrokerRequest;
   readonly topic?: string;

@@ -35,7 +35,10 @@ export function huntCommand(): Command {
         .default(DEFAULT_WAIT_MS, '20s'),
     )
     .addOption(
-      new Option('--time <duration>', 'the time for the hunt; the search gets two thirds, and replays at least a third')
+      new Option(
+        '--time <duration>',
+        'the time for the hunt, of which the search gets two thirds; without it, no kind of fault is repeated after 100 s',
+      )
         .argParser(parseDuration)
         .default(milliseconds('5m'), '5m'),
     )
@@ -98,8 +101,11 @@ export function huntCommand(): Command {
         .join(' ');
     const projectPath = flags.projectFile === false ? undefined : projectFileOf('.');
     const contents = [projectPath ?? [], flags.contents ?? []].flat();
+    const hasDefaultLength = command.getOptionValueSource('time') === 'default' && flags.runs === undefined;
     process.exit(
-      await holdProcess(hunt({ ...flags, ...chosen, projectPath, contents, words, dependencies, commandLine })),
+      await holdProcess(
+        hunt({ ...flags, ...chosen, projectPath, contents, words, dependencies, hasDefaultLength, commandLine }),
+      ),
     );
   });
 }

@@ -92,7 +92,7 @@ export const BAD_RECORD: FaultKind<BadRecord> = {
     return badRecord(rule);
   },
   scenarios: [
-    { ...SCENARIO, id: 'bad-record', name: 'a record that cannot be parsed', place: [2, 2], plan: planOf('badRecord') },
-    { ...SCENARIO, id: 'tombstone', name: 'a tombstone', place: [2, 3], plan: planOf('tombstone') },
+    { ...SCENARIO, id: 'bad-record', name: 'a record that cannot be parsed', plan: planOf('badRecord') },
+    { ...SCENARIO, id: 'tombstone', name: 'a tombstone', plan: planOf('tombstone') },
   ],
 };

@@ -135,7 +135,6 @@ export const BROKEN_CONNECTION: FaultKind<BrokenConnection | DependencyFailure> 
       id: 'dependency-cut',
       name: 'broken connections to a dependency',
       needs: 'a --dependency',
-      place: [1, 4],
       isPerDependency: true,
       plan,
     },

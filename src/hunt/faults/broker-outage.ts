@@ -31,7 +31,7 @@ interface Rule extends AtRequest {
 
 export type BrokerOutage = FaultOf<'outage', Rule>;
 
-function arm(rule: Rule, { tell }: Stage): Effect {
+function arm(rule: Rule, { history, tell }: Stage): Effect {
   let endMs = -Infinity;
   /** Undefined if the outage closes all connections. */
   let leaderless: FaultRequest['partitions'][number] | undefined;
@@ -43,6 +43,10 @@ function arm(rule: Rule, { tell }: Stage): Effect {
       ? `${leaderless.topic}-${leaderless.partition} has no leader`
       : 'no broker can be reached';
     tell(`${effect} for ${rule.outage}, from ${name} on`);
+    const text = leaderless
+      ? `${leaderless.topic}-${leaderless.partition} has a leader again`
+      : 'the brokers can be reached again';
+    history.events.push({ atMs: endMs, text });
     return undefined;
   });
   return {
@@ -101,13 +105,12 @@ export const BROKER_OUTAGE: FaultKind<BrokerOutage> = {
     return outage(rule);
   },
   scenarios: [
-    { id: 'broker-outage', name: 'a short outage of the brokers', needs: NEEDS.client, place: [9, 0], plan: short },
-    { id: 'broker-long-outage', name: 'a long outage of the brokers', needs: NEEDS.client, place: [12, 0], plan: long },
+    { id: 'broker-outage', name: 'a short outage of the brokers', needs: NEEDS.client, plan: short },
+    { id: 'broker-long-outage', name: 'a long outage of the brokers', needs: NEEDS.client, plan: long },
     {
       id: 'broker-longest-outage',
       name: 'an outage of the brokers that outlasts the delivery timeout',
       needs: NEEDS.producer,
-      place: [13, 0],
       turbulence: 'never',
       plan: longest,
     },

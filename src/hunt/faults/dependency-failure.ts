@@ -33,6 +33,7 @@ function arm(rule: Rule, ms: number, { app, history, relays, isOver, tell }: Sta
   const subject = `the dependency ${rule.dependency}`;
   const relay = relays.get(rule.dependency);
   let hangEndMs: number | undefined;
+  const note = (text: string): void => void history.events.push({ atMs: systemClock.elapsed(), text });
   const restartNow = (): void => {
     if (isOver()) return;
     tell(`the application gets ${restart}`);
@@ -54,13 +55,14 @@ function arm(rule: Rule, ms: number, { app, history, relays, isOver, tell }: Sta
       tell(`the request is lost: its connection to ${rule.dependency} hangs for ${rule.for}, and then breaks`, {
         request,
       });
-      return { holdUntil: sleep(systemClock, ms), onDrop: () => {} };
+      return {
+        holdUntil: sleep(systemClock, ms),
+        onDrop: () => note(`the hanging connection to ${rule.dependency} breaks`),
+      };
     }
     const effect = fail === 'stall' ? 'stalls' : 'closes its connections and refuses new ones';
     tell(`${subject} ${effect} for ${rule.for}`, { request });
-    void relay
-      .fail(fail, ms)
-      .then(() => history.events.push({ atMs: systemClock.elapsed(), text: `${subject} works again` }));
+    void relay.fail(fail, ms).then(() => note(`${subject} works again`));
     return undefined;
   });
   return { outageEndMs: () => hangEndMs ?? relay?.outageEndMs ?? -Infinity };
@@ -82,12 +84,10 @@ export function failure(rule: Rule): DependencyFailure {
 const scenario = (
   id: string,
   name: string,
-  place: Scenario<never>['place'],
   effectIn: (round: number) => Omit<Rule, 'dependency' | 'call'>,
 ): Scenario<DependencyFailure> => ({
   id,
   name,
-  place,
   needs: 'a --dependency',
   isPerDependency: true,
   plan: (aim) => earlyCalls(aim).map((request) => failure({ ...request, ...effectIn(aim.round) })),
@@ -120,10 +120,9 @@ export const DEPENDENCY_FAILURE: FaultKind<DependencyFailure> = {
     return failure(rule);
   },
   scenarios: [
-    // These two expose the most mistakes, so they come before the first kill.
-    scenario('dependency-outage', 'an outage of a dependency', [1, -2], () => ({ fail: 'refuse', for: '6 s' })),
+    scenario('dependency-outage', 'an outage of a dependency', () => ({ fail: 'refuse', for: '6 s' })),
     // After SIGTERM, the outage outlasts the time that the service has to stop.
-    scenario('dependency-restart', 'a restart during an outage of a dependency', [1, -1], (round) =>
+    scenario('dependency-restart', 'a restart during an outage of a dependency', (round) =>
       round % 2 === 0
         ? { fail: 'refuse', for: '8 s', restart: 'SIGKILL' }
         : { fail: 'refuse', for: '18 s', restart: 'SIGTERM' },
@@ -131,23 +130,22 @@ export const DEPENDENCY_FAILURE: FaultKind<DependencyFailure> = {
     {
       id: 'dependency-failed-request',
       name: 'a request to a dependency that fails while later ones succeed',
-      place: [1, 5],
       needs: 'a --dependency',
       isPerDependency: true,
       plan: failedRequests,
     },
     // Handlers that run side by side can commit past the record that waits.
-    scenario('dependency-hang', 'a restart while one request to a dependency hangs', [2, 5], () => ({
+    scenario('dependency-hang', 'a restart while one request to a dependency hangs', () => ({
       fail: 'hang',
       for: '7 s',
       restart: 'SIGKILL',
     })),
-    scenario('dependency-stall', 'a stall of a dependency', [4, 1], (round) => ({
+    scenario('dependency-stall', 'a stall of a dependency', (round) => ({
       fail: 'stall',
       for: round % 2 === 0 ? '12 s' : '35 s',
     })),
     // Longer than the 30 s for which pools such as HikariCP wait for a connection.
-    scenario('dependency-long-outage', 'a long outage of a dependency', [10, 1], () => ({
+    scenario('dependency-long-outage', 'a long outage of a dependency', () => ({
       fail: 'refuse',
       for: '40 s',
     })),

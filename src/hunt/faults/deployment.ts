@@ -99,18 +99,11 @@ export const DEPLOYMENT: FaultKind<Deployment> = {
     return deployment(checkedRequest('a deployment', rule, { deploy: text, ...(isFetch && { withRecords: boolean }) }));
   },
   scenarios: [
-    {
-      id: 'sigterm',
-      name: 'a restart with SIGTERM',
-      needs: NEEDS.app,
-      place: [3, 0],
-      plan: restart,
-    },
+    { id: 'sigterm', name: 'a restart with SIGTERM', needs: NEEDS.app, plan: restart },
     {
       id: 'rolling-deployment',
       name: 'a rolling deployment',
       needs: NEEDS.group,
-      place: [5, 0],
       plan: (aim) =>
         earlyRequests(aim, isInGroup(aim) ? firstHalfOf(atWork(aim)) : undefined).map((request) =>
           deployment({ ...request, deploy: 'rolling' }),

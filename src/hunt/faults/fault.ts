@@ -65,8 +65,6 @@ export interface Scenario<Fault> {
   readonly name: string;
   /** What a service must have or do. */
   readonly needs: string;
-  /** Its seed in the first round, and its turn among the scenarios of that seed. The likeliest come first. */
-  readonly place: readonly [seed: number, turn: number];
   /** Whether it has a run for each `--dependency`. */
   readonly isPerDependency?: true;
   /** By default, every second round adds turbulence. */

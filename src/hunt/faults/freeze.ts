@@ -85,5 +85,5 @@ export const FREEZE: FaultKind<Freeze> = {
         : checkedRequest<AtRequest & Rule>('a freeze', rule, effect),
     );
   },
-  scenarios: [{ id: 'freeze', name: 'a frozen instance', needs: NEEDS.group, place: [2, 4], plan }],
+  scenarios: [{ id: 'freeze', name: 'a frozen instance', needs: NEEDS.group, plan }],
 };

@@ -77,26 +77,8 @@ export const KILL: FaultKind<Kill> = {
     );
   },
   scenarios: [
-    {
-      id: 'kill-after-commit',
-      name: 'a kill after a commit',
-      needs,
-      place: [1, 0],
-      plan: (aim) => atCommit(aim, 'after'),
-    },
-    {
-      id: 'kill-before-commit',
-      name: 'a kill before a commit',
-      needs,
-      place: [2, 0],
-      plan: (aim) => atCommit(aim, 'before'),
-    },
-    {
-      id: 'kill-at-work',
-      name: 'a kill during the work',
-      needs: NEEDS.app,
-      place: [4, 0],
-      plan: duringWork,
-    },
+    { id: 'kill-after-commit', name: 'a kill after a commit', needs, plan: (aim) => atCommit(aim, 'after') },
+    { id: 'kill-before-commit', name: 'a kill before a commit', needs, plan: (aim) => atCommit(aim, 'before') },
+    { id: 'kill-at-work', name: 'a kill during the work', needs: NEEDS.app, plan: duringWork },
   ],
 };

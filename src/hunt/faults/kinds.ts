@@ -1,4 +1,4 @@
-/** All kinds of fault. A new kind needs its file, and an entry in the union and in the list. */
+/** All kinds of fault. A new kind needs its file, and an entry in the union and in both lists. */
 import { BAD_RECORD, type BadRecord } from './bad-record.ts';
 import { BROKEN_CONNECTION, type BrokenConnection } from './broken-connection.ts';
 import { BROKER_OUTAGE, type BrokerOutage } from './broker-outage.ts';
@@ -34,9 +34,15 @@ const KINDS: readonly FaultKind<Fault>[] = [
   REQUEST_FAULT,
 ];
 
+/** By the bugs of the compat suite that each finds for one second of its run, without those that an earlier one has found. */
+const ORDER =
+  `dependency-outage dependency-restart kill-after-commit registry-lookup registry-subject dependency-cut dependency-failed-request kill-before-commit bad-record tombstone freeze dependency-hang sigterm kill-at-work dependency-stall rolling-deployment slow-coordinator moving-leaders failing-writes broker-outage turbulence dependency-long-outage writes-in-doubt broker-long-outage broker-longest-outage`.split(
+    /\s+/,
+  );
+
 /** In the order of a search. */
 export const SCENARIOS: readonly Scenario<Fault>[] = KINDS.flatMap(({ scenarios }) => scenarios).sort(
-  ({ place: one }, { place: other }) => one[0] - other[0] || one[1] - other[1],
+  (one, other) => ORDER.indexOf(one.id) - ORDER.indexOf(other.id),
 );
 
 /** Throws for an invalid rule. */

@@ -4,7 +4,7 @@ import { fc } from '../../../test/support/fast-check.ts';
 import type { FetchedRange } from '../history/history.ts';
 import type { Relayed } from '../service/relay.ts';
 import { unusedKey } from './bad-record.ts';
-import { faultOf, idsNamed } from './kinds.ts';
+import { faultOf, idsNamed, SCENARIOS } from './kinds.ts';
 import { kindsFor, plansFrom } from './plans.ts';
 
 const relayed = (name: string, texts: readonly string[]): Relayed => ({
@@ -24,7 +24,7 @@ function plansOf(kind: string, value: Buffer, length: number, asked = ['']): { n
     registry: relayed('registry', asked),
   });
   const calm = { first: run, second: run };
-  const plans = [...plansFrom(1, 13, kindsFor(calm, idsNamed(kind)), calm)];
+  const plans = [...plansFrom(1, SCENARIOS.length, kindsFor(calm, idsNamed(kind)), calm)];
   return plans.map(({ name, faults }) => ({ name, rules: faults.map(({ rule }) => rule) }));
 }
 
@@ -83,7 +83,7 @@ test.each([1, 2, 3, 4, 5])('the request that fails alone is the first of a batch
     { dependencies: [{ ...relayed('DB', []), requests }] },
   );
   const calm = { first: run, second: run };
-  const [plan] = plansFrom(13 * round + 1, 1, kindsFor(calm, ['dependency-failed-request']), calm);
+  const [plan] = plansFrom(SCENARIOS.length * round + 1, SCENARIOS.length, kindsFor(calm, ['dependency-failed-request']), calm);
   const firsts = [1, 3, 5, 7, 9].map((call) => ({ dependency: 'DB', call, fail: 'hang', for: '1 s' }));
   expect(firsts).toContainEqual(plan?.faults[0]?.rule);
 });

@@ -5,7 +5,7 @@ import type { Aim } from './aim.ts';
 import type { Scenario } from './fault.ts';
 import { SCENARIOS, type Fault } from './kinds.ts';
 
-const SEEDS_OF_ROUND = Math.max(...SCENARIOS.map(({ place: [seed] }) => seed));
+const SEEDS_OF_ROUND = SCENARIOS.length;
 /** This many seeds in a row have each scenario that fits the service. */
 export const SEEDS_OF_ALL_KINDS = 10 * SEEDS_OF_ROUND;
 
@@ -48,16 +48,15 @@ export function* plansFrom(
 ): Generator<SeededPlan, void> {
   const { first, second } = calmRuns;
   const { listedEnds } = second.history;
-  // A consumer that begins at the end nearly always loses records in a kill before its first commit, so the first two swap places.
-  const swaps = listedEnds.has('latest') && !listedEnds.has('earliest');
-  const seedOf = ({ place: [seed, turn] }: Scenario<Fault>): number =>
-    swaps && turn === 0 && seed <= 2 ? 3 - seed : seed;
-  const inTurn = kinds.toSorted((one, other) => one.scenario.place[1] - other.scenario.place[1]);
+  // A consumer that begins at the end nearly always loses records in a kill before its first commit.
+  const beginsAtEnd = listedEnds.has('latest') && !listedEnds.has('earliest');
+  const isFirst = ({ id }: Scenario<Fault>): number => Number(beginsAtEnd && id === 'kill-before-commit');
+  const scenarios = SCENARIOS.toSorted((one, other) => isFirst(other) - isFirst(one));
   for (let passed = 0; passed < count; passed++) {
     const seed = (firstSeed + passed) % (MAX_TURBULENCE_SEED + 1);
     const index = Math.max(seed - 1, 0);
     const round = Math.floor(index / SEEDS_OF_ROUND);
-    for (const kind of inTurn.filter(({ scenario }) => seedOf(scenario) === (index % SEEDS_OF_ROUND) + 1)) {
+    for (const kind of kinds.filter(({ scenario }) => scenario === scenarios[index % SEEDS_OF_ROUND])) {
       const { scenario, dependency } = kind;
       const faults = scenario.plan({ first, second, round, dependency, random: new SeededRandom(seed) });
       const plan = { kind, seed, name: `seed ${seed}, ${kind.name}`, faults };

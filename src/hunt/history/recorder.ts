@@ -97,6 +97,10 @@ export class Recorder implements Check {
     return this.#account.members.all().filter(({ last }) => last.api !== 'ShareGroupHeartbeat');
   }
 
+  get hasConnectedMember(): boolean {
+    return this.#account.members.connected().length > 0;
+  }
+
   /** The stable names of the topics that open connections have fetched, or that any has. */
   fetchedTopics(by: 'open connections' | 'any connection'): Set<string> {
     const { fetches } = this.#account;

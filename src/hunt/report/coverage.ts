@@ -8,7 +8,7 @@ export const SHARE_OF_SEARCH = 2 / 3;
 /** Runs with turbulence take longer than the others. */
 const MARGIN = 1.5;
 
-const outageMs = ({ faults }: Plan): number => faults.reduce((sum, { durationMs = 0 }) => sum + durationMs, 0);
+export const outageMs = ({ faults }: Plan): number => faults.reduce((sum, { durationMs = 0 }) => sum + durationMs, 0);
 
 /** The time that a run spends in its outage, and waiting for a commit. */
 export const idleMs = (plan: Plan, { commitMs = 0 }: Baseline): number =>

@@ -1,16 +1,16 @@
 /** Reports a problem: what was expected, what is there, and the timeline. The hunt does not see the code of a service, so it names no cause. */
 import { andMore, counted } from '../../base/index.ts';
-import { placeKey, placeName } from '../../observing/index.ts';
+import { placeKey, placeName, type Place } from '../../observing/index.ts';
 import { haveSameItems } from '../history/columns.ts';
 import { idOf, isBad, RESULTS, type StoredRecord, type Written } from '../history/history.ts';
 import type { Change } from '../results/changes.ts';
 import { lastOfKeys } from '../results/comparing.ts';
 import type { Baseline, Run } from '../results/run.ts';
 import { amountsOf } from '../results/totals.ts';
-import type { Problem } from '../results/verdict.ts';
+import { comparisonOf, type Problem } from '../results/verdict.ts';
 import { commandOutputOf, named } from '../results/wording.ts';
 import { attemptsOf, timelineOf, type Subject } from './timeline.ts';
-import { inputsBehind, tracesOf, type Trace } from './trace.ts';
+import { inputFinder, tracesOf, type Trace } from './trace.ts';
 
 const VALUE_CHARACTERS = 400;
 const SHOWN_INPUTS = 10;
@@ -32,8 +32,28 @@ export function describeProblem(problem: Problem, run: Run, baseline: Baseline):
     ...timelineOf(description, run, baseline),
     ...deliverySummary(description, baseline),
     ...description.closing,
+    ...partitionOfLosses(run, baseline),
     MANUAL,
   ];
+}
+
+/** Says if all missing results have their input in one partition, or were sent to one, although its topic has records in others. */
+function partitionOfLosses(run: Run, baseline: Baseline): string[] {
+  const { topic, missing = [] } = comparisonOf(run, baseline).lacking ?? {};
+  if (topic === undefined || missing.length < 2) return [];
+  const inputsOf = inputFinder(topic.name, run, baseline);
+  const hasInput = inputsOf(missing[0] as Written).inputs.length > 0;
+  const placesOf = (result: Written): readonly Place[] =>
+    hasInput ? inputsOf(result).inputs : attemptsOf(result, run);
+  const [place] = placesOf(missing[0] as Written);
+  if (place === undefined) return [];
+  const isThere = (other: Place): boolean => placeKey(other) === placeKey(place);
+  const hasOthers = run.history.stored.some((each) => each.topic.name === place.topic.name && !isThere(each));
+  return hasOthers && missing.map(placesOf).every((places) => places.length > 0 && places.every(isThere))
+    ? [
+        `All ${missing.length} of these results ${hasInput ? 'have their input in' : 'were sent to'} one partition, ${placeName(place)}.`,
+      ]
+    : [];
 }
 
 function descriptionOf(problem: Problem, run: Run, baseline: Baseline): Description {
@@ -79,7 +99,7 @@ const recordsIn = ({ traces, word }: Pick<Subject, 'traces' | 'word'>): string =
   `${counted(traces.length, 'record')}${word === undefined ? '' : ` with ${JSON.stringify(word)}`}`;
 
 function inputOf(result: Written, run: Run, baseline: Baseline): Pick<Subject, 'traces' | 'word'> {
-  const { word, inputs } = inputsBehind(result, run, baseline);
+  const { word, inputs } = inputFinder(result.topicName, run, baseline)(result);
   return { word, traces: tracesOf(inputs, run, baseline) };
 }
 

@@ -9,7 +9,7 @@ import { progressMsOf } from '../results/standstill.ts';
 import type { Life } from '../service/program.ts';
 import type { RelayedRequest } from '../service/relay.ts';
 import { requestDescriber } from './request-text.ts';
-import { consumptionIn, endMsOf, instancesOf, type Trace } from './trace.ts';
+import { applicationFilter, consumptionIn, endMsOf, instancesOf, type Trace } from './trace.ts';
 
 /** A client in a loop can send thousands. Faults and lines of the log have no limit. */
 const MAX_REQUESTS = 100;
@@ -19,6 +19,8 @@ const EXITS_BY_SIGNAL: readonly unknown[] = [137, 143];
 /** A restart or a rebalance repeats a request once or twice. */
 const MIN_REPEATS = 3;
 const SHOWN_REPEATS = 2;
+/** Longer than the time between two heartbeats, or between two fetches of an idle consumer. */
+const SILENCE_MS = 10_000;
 
 /** What a timeline is about. */
 export interface Subject {
@@ -123,6 +125,30 @@ function repeatedRequests(run: Run): Event[] {
   });
 }
 
+/** For a standstill: the last request of each instance that runs but is silent. If it only fetches no more, its last Fetch. */
+function lastRequests(run: Run, baseline: Baseline): Event[] {
+  const all = [...run.history.responses.values()]
+    .flatMap(({ outcome, requests }) => requests.map((request) => ({ outcome, request })))
+    .filter(applicationFilter(run, baseline))
+    .sort((one, other) => one.request.order - other.request.order);
+  const senders = new Map(
+    [...Map.groupBy(all, ({ request }) => request.link)].map(([link, [first]]) => [
+      link,
+      first && instancesOf(first.request, run),
+    ]),
+  );
+  return run.instances.flatMap(({ endMs }, index) => {
+    const own = all.filter(({ request }) => senders.get(request.link)?.includes(index + 1));
+    const last = [own.at(-1), own.findLast(({ request }) => request.api === 'Fetch')].find(
+      (each) => each !== undefined && each.request.arrivedMs < endMsOf(run) - SILENCE_MS,
+    );
+    if (last === undefined || endMs < endMsOf(run)) return [];
+    const what = last === own.at(-1) ? `request to the brokers, ${last.request.api},` : 'Fetch request,';
+    const text = `instance ${index + 1} sends its last ${what} and gets ${last.outcome}. It still runs at ${secondsIn(run, endMsOf(run))}`;
+    return { atMs: last.request.arrivedMs, text };
+  });
+}
+
 function logEvents(who: string, { output, endMs, discardedMs }: Life): Event[] {
   return [
     ...(discardedMs ? [{ atMs: discardedMs, text: `not shown: the log of ${who} until now, which is too long` }] : []),
@@ -219,8 +245,8 @@ export function timelineOf(subject: Subject, run: Run, baseline: Baseline): stri
     ...withinLimit(requests),
     ...faults,
     ...processEvents(run).filter(isShown),
-    ...run.history.events,
-    ...(run.ending === 'stuck' ? repeatedRequests(run) : []),
+    ...run.history.events.filter(({ atMs }) => atMs < endMsOf(run)),
+    ...(run.ending === 'stuck' ? [...repeatedRequests(run), ...lastRequests(run, baseline)] : []),
     ...[{ atMs: requestsToMs, text: 'not shown: later deliveries, commits and requests' }].filter(isShown),
   ];
   return [

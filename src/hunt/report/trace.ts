@@ -23,32 +23,44 @@ export interface Trace {
   readonly commit: Commit | undefined;
 }
 
-/** The input records that a result can stem from. None for a record that the command writes. */
-export function inputsBehind(result: Written, { history }: Run, { second: { application } }: Baseline): Group {
+/** Returns a function that finds the input records that a result in this topic can stem from. None for a record that the command writes. */
+export function inputFinder(
+  topicName: string,
+  { history }: Run,
+  { second: { application } }: Baseline,
+): (result: Written) => Group {
   const { reads, writes } = application;
-  if (writes.size > 0 && !writes.has(result.topicName)) return { word: undefined, inputs: [] };
+  if (writes.size > 0 && !writes.has(topicName)) return () => ({ word: undefined, inputs: [] });
   const inputs =
     reads.size > 0
       ? inputsOf(history, application)
-      : readRecords(history).filter((each) => each.topicName !== result.topicName && !isBad(each));
-  const source = new Sources(inputs).of(result);
-  if (source !== undefined) return { word: source.word, inputs: [source.input] };
-  const group = groupFinder(inputs)(result);
-  const byNumber = group.word === undefined ? new Sources(inputs, true).of(result) : undefined;
+      : readRecords(history).filter((each) => each.topicName !== topicName && !isBad(each));
+  const byName = new Sources(inputs);
+  const groupOf = groupFinder(inputs);
   // A small total can be in an input by chance, but then there are fewer results than inputs.
-  const results = [...history.stored, ...history.lines].filter(({ topicName }) => topicName === result.topicName);
-  return byNumber && results.length > 1 ? { word: byNumber.word, inputs: [byNumber.input] } : group;
+  const results = [...history.stored, ...history.lines].filter((each) => each.topicName === topicName);
+  const byNumber = new Sources(results.length > 1 ? inputs : [], true);
+  return (result) => {
+    const group = groupOf(result);
+    const source = byName.of(result) ?? (group.word === undefined ? byNumber.of(result) : undefined);
+    return source === undefined ? group : { word: source.word, inputs: [source.input] };
+  };
 }
 
 export const endMsOf = ({ startMs, durationMs }: Run): number => startMs + durationMs;
 
-/** What the consumers of the application have done before the hunt stopped it. A test may read the same topic. */
-export function consumptionIn(run: Run, { second }: Baseline): Pick<History, 'deliveries' | 'commits' | 'jumps'> {
+/** Returns a function that tells whether the application has sent a request before the hunt stopped it. A test may read the same topic. */
+export function applicationFilter(run: Run, { second }: Baseline): (event: { request: SeenRequest }) => boolean {
   const clientIds = new Set(second.application.callers.map(({ clientId }) => clientId));
   const known = new Set([...second.history.callers.values()].map(({ clientId }) => clientId));
-  const counts = ({ request: { client, arrivedMs } }: { request: SeenRequest }): boolean =>
+  return ({ request: { client, arrivedMs } }) =>
     arrivedMs <= endMsOf(run) &&
     (clientIds.size === 0 || clientIds.has(stableName(client.id)) || !known.has(stableName(client.id)));
+}
+
+/** What the consumers of the application have done. */
+export function consumptionIn(run: Run, baseline: Baseline): Pick<History, 'deliveries' | 'commits' | 'jumps'> {
+  const counts = applicationFilter(run, baseline);
   const { deliveries, commits, jumps } = run.history;
   // The broker can answer the waiting Fetch of an instance that has just ended.
   const hasReader = ({ request, atMs }: FetchedRange): boolean => {

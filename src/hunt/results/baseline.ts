@@ -7,7 +7,7 @@ import type { Relayed } from '../service/relay.ts';
 import type { HuntOptions } from './options.ts';
 import type { Baseline, Run } from './run.ts';
 import { amountsIn, standstillIn } from './standstill.ts';
-import { standsForAllInput } from './totals.ts';
+import { hasSeveralPartitions, standsForAllInput } from './totals.ts';
 import { named } from './wording.ts';
 
 export function baselineOf(
@@ -184,6 +184,8 @@ export function limitsOf({ expected, commitMs, second: run }: Baseline): string[
     lines.push(
       `Even without faults, ${inputs} records gave only ${counted(results, 'result')}. The hunt takes that for intended; check that it is.`,
     );
+  if (inputs > 0 && !hasSeveralPartitions(run.history, run.application))
+    lines.push('Each topic has its input in one partition, so a mistake that needs several partitions cannot show.');
   if (run.input.length > 0 && run.history.hasMembers && commitMs === undefined)
     lines.push(
       'The application committed no offset in a calm run. If it commits less often than the hunt has waited, raise --wait.',

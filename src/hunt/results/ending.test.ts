@@ -8,6 +8,7 @@ const ALL = historyOf(['a', 'b', 'c']);
 const SOME = historyOf(['a']);
 const NONE = historyOf([]);
 const UNCOMMITTED = { hasCommitted: false, canCommit: true };
+const SILENT = { hasFetched: false, hasCommitted: false };
 const OUTAGE = { name: '', faults: faultsOf({ dependency: 'DB', call: 1, fail: 'refuse', for: '40 s' }) };
 const BAD_RECORD = { name: 'a bad record', faults: faultsOf({ topic: 'orders', badRecord: 2 }) };
 
@@ -34,6 +35,7 @@ function endOf(state: Partial<RunState>, appState: Partial<AppState>): string {
     exitCode: undefined,
     isDeploying: false,
     isJoining: false,
+    memberMs: Infinity,
     canCommit: false,
     hasOpenTransaction: false,
     ...appState,
@@ -133,6 +135,14 @@ test.each<Case>([
     { hasCommitted: false },
     'stuck at 70',
   ],
+  ['whose instance has left its group', { history: SOME }, { ...SILENT, memberMs: 3_000 }, 'stuck at 23'],
+  [
+    'whose instance has left its group in a long outage',
+    { history: SOME, plan: OUTAGE },
+    { ...SILENT, memberMs: 0 },
+    'stuck at 40',
+  ],
+  ['whose instance has not joined its group yet', { history: SOME }, SILENT, 'stuck at 70'],
   ['that lacks results in an open transaction', { history: SOME }, { hasOpenTransaction: true }, 'stuck at 70'],
   ['whose command waits for lost results', { history: SOME, hasSent: false }, {}, 'waiting at 20'],
   ['during a deployment', {}, { isDeploying: true }, 'out of time at 300'],

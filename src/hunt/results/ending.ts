@@ -17,6 +17,8 @@ export interface AppState extends Pick<Application, 'reads' | 'writes' | 'hasFet
   readonly exitCode: number | undefined;
   readonly isDeploying: boolean;
   readonly isJoining: boolean;
+  /** When the running instance was last a member of its group. Infinity if it has not been one. */
+  readonly memberMs: number;
   /** Whether it is in a group, and reads `--input`, so that its first commit sets the pace of that input. */
   readonly canCommit: boolean;
   readonly hasOpenTransaction: boolean;
@@ -58,6 +60,15 @@ export const isOverdue = (state: RunState): boolean =>
   state.app?.isDeploying !== true &&
   state.nowMs - resumedMs(state) > 2 * state.baseline.second.durationMs + QUIET.committed;
 
+/** Whether a calm run would have all its results by now. */
+export function areResultsDue(state: RunState): boolean {
+  const { nowMs, baseline, history, hasSent, app } = state;
+  if (baseline === undefined || app === undefined || app.isDeploying || state.hasUnreadResults) return false;
+  const startMs = app.hasFetched ? 0 : (baseline.second.application.readyMs ?? 0);
+  const idleMs = nowMs - Math.max(resumedMs(state), progressMsOf(history));
+  return (hasSent || isOverdue(state)) && idleMs > startMs + baseline.pauseMs + TIMER_MARGIN_MS;
+}
+
 /** Undefined while the run goes on. */
 export function endingOf(state: RunState): Ending | undefined {
   const { nowMs, untilMs, flags, plan, baseline, history, hasSent, app } = state;
@@ -68,6 +79,7 @@ export function endingOf(state: RunState): Ending | undefined {
   if (baseline === undefined) return hasSent && idleMs > 2 * Math.max(QUIET.stuck, flags.wait) ? 'ended' : undefined;
   if (!isOverdue(state)) return undefined;
   if (idleMs > (plan.tampered === undefined ? stuckMs(state, baseline) : settledMs(baseline))) return 'stuck';
+  if (hasLeftGroup(state, baseline)) return 'stuck';
   return waitsForLostResults(state) ? 'waiting' : undefined;
 }
 
@@ -79,6 +91,23 @@ function stuckMs(state: RunState, baseline: Baseline): number {
   const lacksOnlyCommit = isIdle && app.hasFetched && baseline.hasCommitted && !app.hasCommitted;
   if (lacksOnlyCommit && hasGoneOn(history, state.outageEndMs)) return waitMs;
   return Math.max(QUIET.stuck, waitMs + QUIET.unsure);
+}
+
+/**
+ * Whether a running instance has stayed out of its group for as long as a result may be late. A member with a closed connection is out
+ * at once. A silent one with an open connection keeps its session, because a handler that blocks looks the same.
+ */
+function hasLeftGroup(state: RunState, baseline: Baseline): boolean {
+  const { nowMs, plan, history, hasSent, app } = state;
+  // Some applications close their consumer between two batches.
+  if (!hasSent || app === undefined || !baseline.second.application.hasFetched) return false;
+  // The pauses of a client between its attempts to connect can grow as long as an outage.
+  const waitMs = Math.max(
+    lateMs(state, baseline),
+    QUIET.unsure,
+    ...plan.faults.map(({ durationMs = 0 }) => durationMs),
+  );
+  return nowMs - Math.max(app.memberMs, resumedMs(state), progressMsOf(history)) > waitMs;
 }
 
 /** To stop at a bad record is no failure, so it is not worth a long wait. Infinity for other runs. */

@@ -34,6 +34,8 @@ export interface HuntOptions extends HuntFlags {
   readonly words: readonly string[];
   /** The project's file, which is the first of `contents`. */
   readonly projectPath?: string | undefined;
+  /** Whether neither `--time` nor `--runs` says how long to search. */
+  readonly hasDefaultLength: boolean;
   readonly dependencies: readonly Dependency[];
   /** The ids of the scenarios that `only` names. */
   readonly scenarioIds?: readonly string[];

@@ -4,6 +4,7 @@ import type { FaultEvent } from '../faults/active-faults.ts';
 import type { Observed } from '../faults/aim.ts';
 import type { Fault } from '../faults/kinds.ts';
 import type { Tampered } from '../faults/tampering.ts';
+import type { InputOrder } from '../service/input-order.ts';
 import type { Life } from '../service/program.ts';
 import type { Expected } from './comparing.ts';
 
@@ -15,6 +16,8 @@ export interface Plan {
   readonly pacedFor?: readonly Fault[];
   /** For the first calm run: whether the application is known to commit, although seldom. */
   readonly commitsSeldom?: boolean;
+  /** By default, the partitions take turns. */
+  readonly inputOrder?: InputOrder;
   /** For a control. */
   readonly tampered?: Tampered;
   /** For the second calm run, which can end when it has as many results as the first. */

@@ -1,6 +1,15 @@
 /** Relates results to the input by their words, also where one result stands for many records, as a total does. */
+import { placeKey } from '../../observing/index.ts';
 import { columnsOf, isNumber, textOf, type Row } from '../history/columns.ts';
-import { isBad, RESULTS, type Application, type History, type StoredRecord, type Written } from '../history/history.ts';
+import {
+  isBad,
+  readRecords,
+  RESULTS,
+  type Application,
+  type History,
+  type StoredRecord,
+  type Written,
+} from '../history/history.ts';
 import { lastOfKeys, OF_STREAMS } from './comparing.ts';
 
 /** Longer numbers can be times or ids. */
@@ -12,6 +21,18 @@ type Topics = Pick<Application, 'reads' | 'writes'>;
 
 export const inputsOf = ({ stored }: History, { reads, writes }: Topics): StoredRecord[] =>
   stored.filter((record) => reads.has(record.topicName) && !writes.has(record.topicName) && !isBad(record));
+
+/** Whether each input record has been delivered. */
+export function hasGotAllInput(history: History, topics: Topics): boolean {
+  const inputs = new Set(inputsOf(history, topics));
+  return inputs.size > 0 && inputs.isSubsetOf(new Set(readRecords(history)));
+}
+
+/** Whether a topic has input in more than one partition. */
+export function hasSeveralPartitions(history: History, topics: Topics): boolean {
+  const inputs = inputsOf(history, topics);
+  return new Set(inputs.map(placeKey)).size > new Set(inputs.map(({ topic }) => topic.name)).size;
+}
 
 function resultsOf({ stored, lines }: History, { writes }: Topics): StoredRecord[] {
   const written = stored.filter(({ topicName }) => writes.has(topicName) && !OF_STREAMS.test(topicName));

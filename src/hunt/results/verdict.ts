@@ -9,6 +9,8 @@ import type { HuntFlags } from './options.ts';
 import type { Fault } from '../faults/kinds.ts';
 import type { Baseline, Run } from './run.ts';
 import { Sources } from '../history/sources.ts';
+import { hasGotAllInput } from './totals.ts';
+import { named } from './wording.ts';
 
 export type Problem = { readonly headline: string } & (
   | { readonly kind: 'lost'; readonly record: Written; readonly isExact: boolean; readonly stray: Written | undefined }
@@ -37,9 +39,36 @@ export interface Verdict {
   readonly uncompared?: string | undefined;
 }
 
+interface Comparison {
+  readonly badRecords: number;
+  /** With the differences that bad records may cause, and without them. */
+  readonly plain: readonly Difference[];
+  readonly all: readonly Difference[];
+  /** The first one with missing results. */
+  readonly lacking: Difference | undefined;
+  readonly example: { readonly missing: Written | undefined; readonly change: Change | undefined };
+}
+
 /** A command that merely fails says less than a run that shows what has happened to a record. */
 export const isOnlyCommandFailure = ({ problem, run }: Verdict): boolean =>
   problem?.kind === 'failure' && run.exitCode !== 0;
+
+export function comparisonOf({ history, faults }: Pick<Run, 'history' | 'faults'>, { expected }: Baseline): Comparison {
+  const badRecords = faults.filter(({ isBadInput }) => isBadInput).length;
+  const plain = differences(expected, history).map((each) => inOrderOfInput(each, history));
+  const all = plain.map((each) => (badRecords > 0 ? withoutBadRecords(each, history, badRecords) : each));
+  const lacking = all.find(({ missing }) => missing.length > 0);
+  const example = { missing: lacking?.missing[0], change: lacking && changesOf(lacking, history)[0] };
+  return { badRecords, plain, all, lacking, example };
+}
+
+/** Names a result that a run lacks or has wrong. */
+export function shortfallIn(...run: Parameters<typeof comparisonOf>): string | undefined {
+  const { lacking, example } = comparisonOf(...run);
+  const { missing, change } = example;
+  if (lacking === undefined || missing === undefined) return undefined;
+  return `${missingOf(lacking)}, such as ${change ? `${named(change.actual)} in place of ${named(change.expected)}` : named(missing)}`;
+}
 
 /** A run has failed if its verdict has a problem. The same rule holds in the search and in its replays. */
 export function judge(run: Run, baseline: Baseline, flags: HuntFlags): Verdict {
@@ -51,11 +80,7 @@ export function judge(run: Run, baseline: Baseline, flags: HuntFlags): Verdict {
   if (ending === 'never fetched') return { run, duplicates: 0, uncompared: 'the application did not begin to fetch' };
   if (run.resultsFailure !== undefined) return { run, duplicates: 0, uncompared: run.resultsFailure };
   if (run.missed !== undefined && run.faults.length === 0) return { run, duplicates: 0, uncompared: run.missed };
-  const badRecords = run.faults.filter(({ isBadInput }) => isBadInput).length;
-  const plain = differences(baseline.expected, history).map((each) => inOrderOfInput(each, history));
-  const all = plain.map((each) => (badRecords > 0 ? withoutBadRecords(each, history, badRecords) : each));
-  const lacking = all.find(({ missing }) => missing.length > 0);
-  const example = { missing: lacking?.missing[0], change: lacking && changesOf(lacking, history)[0] };
+  const { badRecords, plain, all, lacking, example } = comparisonOf(run, baseline);
   if (badRecords > 0 && ending === 'stuck' && plain.some(({ missing }) => missing.length > 0)) {
     // Totals grow too high if the application repeats the records before the bad one.
     const isAbsent = lacking !== undefined && example.change === undefined;
@@ -78,7 +103,7 @@ export function judge(run: Run, baseline: Baseline, flags: HuntFlags): Verdict {
   if (problem === undefined && isComplete && run.missed !== undefined)
     return { run, duplicates, uncompared: run.missed };
   if (problem !== undefined || (isComplete && exitCode === 0)) return { run, problem, duplicates };
-  const failure = failureOf(run) + (lacking ? `, with ${missingOf(lacking)}` : '');
+  const failure = failureOf(run, baseline) + (lacking ? `, with ${missingOf(lacking)}` : '');
   // A command may give up in an outage or after a kill, if it says so. It must not hang, nor fail where the cluster is healthy.
   // If the results of the application are outside Kafka, a failure is the only sign of a loss, unless the command could not write its input.
   const showsLoss = comparesResults(baseline);
@@ -142,9 +167,12 @@ function deadLettersIn(
     : `the application has moved ${counted(size, 'good record')} to ${names}, and has no results for them`;
 }
 
-function failureOf({ ending, exitCode }: Run): string {
+function failureOf({ ending, exitCode, history }: Run, { second }: Baseline): string {
   if (ending === 'ended') return `the command exited with ${exitCode}`;
-  return exitCode === undefined ? 'the command did not end' : 'the application did not finish its input';
+  if (exitCode === undefined) return 'the command did not end';
+  return hasGotAllInput(history, second.application)
+    ? 'the application fetched all its input, and then made no progress'
+    : 'the application did not finish its input';
 }
 
 /**

@@ -11,12 +11,13 @@ import {
 } from '../results/baseline.ts';
 import { RESULTS } from '../history/history.ts';
 import type { Session } from '../results/options.ts';
+import { PARTITIONS } from '../service/input-order.ts';
 import { watchOwnBrokers } from '../service/own-brokers.ts';
 import { QUIET } from '../service/pauses.ts';
 import { found, inconclusive, type Result } from '../report/result.ts';
 import type { Baseline, Plan, Run } from '../results/run.ts';
 import { describeProblem } from '../report/finding.ts';
-import { mayVary } from '../results/totals.ts';
+import { hasSeveralPartitions, mayVary } from '../results/totals.ts';
 import { FIRST_START_MS, Trial } from './trial.ts';
 import { findingIn } from '../results/verdict.ts';
 import { evidenceOf } from '../results/wording.ts';
@@ -114,6 +115,8 @@ async function calmRun({ options, endMs, say }: Session, label: string, plan: Pl
   };
   const run = await watchOwnBrokers((variables) => trial.run(variables), onOwnBrokers).finally(() => hint.cancel());
   const [failure, ...advice] = calmFailureOf(run, options, hasOwnBrokers) ?? [];
+  if (failure !== undefined && run.input.length > 0 && hasSeveralPartitions(run.history, run.application))
+    advice.push(`The input is in several partitions. If the application needs one, add --config ${PARTITIONS}=1.`);
   if (failure !== undefined)
     return inconclusive(`Nothing was compared, because ${failure}.`, ...advice, ...evidenceOf(run));
   const problem = findingIn(run, undefined);

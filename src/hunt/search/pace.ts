@@ -11,6 +11,8 @@ const PAUSE = {
   /** After its fetch, if the application does not commit each step. */
   afterFetch: 150,
   longest: 750,
+  /** After the fetch of all other steps. An application that commits each step and has not done so by then is idle, or blocked. */
+  beforeLast: 1_000,
 } as const;
 /** Longer than the 5 s after which most clients commit, so that work remains after the first commit. */
 const SLOW_SPAN_MS = 6_000;
@@ -30,6 +32,8 @@ export interface Step {
   readonly sinceFetchMs: number | undefined;
   readonly sinceCommitMs: number | undefined;
   readonly commitsPromptly: boolean;
+  /** What the application has needed from its start to its first fetch in a calm run. */
+  readonly readyMs: number;
   /** From the start of the input to the commit that a fault aims at, if that is late. */
   readonly lateCommitMs: number | undefined;
   /** How many of the faults that wait for a request have begun. With turbulence, it is never all. */
@@ -39,9 +43,15 @@ export interface Step {
   readonly awaited?: 'commit' | 'fetch' | undefined;
 }
 
+function isCatchingUp({ sinceStepMs, sinceFetchMs, sinceCommitMs, readyMs, commitsPromptly }: Step): boolean {
+  if (sinceFetchMs === undefined) return sinceStepMs < 2 * readyMs + QUIET.calm;
+  return sinceCommitMs === undefined && sinceFetchMs < (commitsPromptly ? PAUSE.beforeLast : PAUSE.afterFetch);
+}
+
 /**
  * Each step waits until the application has taken the one before, so that all runs have the same requests. The last one waits for the
- * first fault and for the end of an outage, so that work remains after them.
+ * first fault and for the end of an outage, so that work remains after them. It also waits until the application has caught up, because
+ * an application that has dropped records shows that only when it commits a later one.
  */
 export function isDue(step: Step): boolean {
   const { index, count, sinceStartMs, sinceStepMs, lateCommitMs, begun } = step;
@@ -54,6 +64,7 @@ export function isDue(step: Step): boolean {
   const isLast = index === count - 1;
   const patienceMs = lateCommitMs === undefined ? SLOW_SPAN_MS : lateCommitMs + QUIET.committed;
   if (isLast && (step.isInOutage || (begun === 'none' && sinceStartMs < patienceMs))) return false;
+  if (isLast && (begun === 'some' || begun === 'all') && isCatchingUp(step)) return false;
   if (begun === 'all' && !isLast) return sinceStepMs >= PAUSE.afterFaults;
   // The commit then falls into the middle of the steps, while the records of the last ones may still wait in a batch.
   if (lateCommitMs !== undefined && begun !== 'all')

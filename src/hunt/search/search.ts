@@ -2,7 +2,7 @@
 import { counted, systemClock } from '../../base/index.ts';
 import type { Fault } from '../faults/kinds.ts';
 import { kindsFor, plansFrom, SEEDS_OF_ALL_KINDS, type Kind } from '../faults/plans.ts';
-import { fitsInto, SHARE_OF_SEARCH } from '../report/coverage.ts';
+import { fitsInto, outageMs, SHARE_OF_SEARCH } from '../report/coverage.ts';
 import { inconclusive, type Result } from '../report/result.ts';
 import { GIVEN, Tally } from '../report/tally.ts';
 import { baselineOf, comparedOf, comparesResults } from '../results/baseline.ts';
@@ -14,11 +14,13 @@ import { QUIET } from '../service/pauses.ts';
 import { controlLoss, controlValue, withoutFalseSerials, type Control } from './control.ts';
 import { learnAgain } from './learning.ts';
 import { LATE_COMMIT_MS } from './pace.ts';
-import { runTrial } from './trial.ts';
+import { runTrial, Trial } from './trial.ts';
 
 const RUNS_OF_FILE = 5;
 /** Runs mostly wait. More of them would slow the starts of a JVM on a small machine. */
 const RUNS_AT_ONCE = 3;
+/** By default, a kind of fault is repeated only in this time from the start. */
+const REPEATS_MS = 100_000;
 
 const now = (): number => systemClock.elapsed();
 
@@ -47,7 +49,9 @@ export async function tryPlan(
   label: string,
   untilMs = (): number => session.endMs,
 ): Promise<Verdict> {
-  const run = await runTrial(session.options, plan, baseline, untilMs);
+  const trial = new Trial(session.options, plan, baseline, untilMs);
+  trial.onLateResult = (text) => session.say(`${label}: ${text}`);
+  const run = await trial.run();
   const verdict = judge(run, baseline, session.options);
   const { problem, uncompared, note, duplicates } = verdict;
   const clean = note ?? `nothing lost${duplicates > 0 ? `, ${counted(duplicates, 'duplicate')}` : ''}`;
@@ -99,7 +103,7 @@ export class Search {
 
   *#allPlans(): Generator<Numbered, void> {
     const { options, endMs } = this.#session;
-    const { seed, time, scenarioIds, runs } = options;
+    const { seed, time, scenarioIds, runs, hasDefaultLength } = options;
     let number = 0;
     if (this.#given !== undefined) {
       while (number < (runs ?? RUNS_OF_FILE) && now() < endMs)
@@ -113,7 +117,8 @@ export class Search {
       before = number;
       for (const plan of plansFrom(first, SEEDS_OF_ALL_KINDS, kinds, this.baseline)) {
         if (number === runs || now() >= endMs - time * (1 - SHARE_OF_SEARCH)) return;
-        if ((isOnceEach && done.has(plan.kind)) || !fitsInto(endMs - now(), plan, this.baseline, options)) continue;
+        const mayRepeat = !isOnceEach && (!hasDefaultLength || now() + outageMs(plan) < endMs - time + REPEATS_MS);
+        if ((done.has(plan.kind) && !mayRepeat) || !fitsInto(endMs - now(), plan, this.baseline, options)) continue;
         done.add(plan.kind);
         yield { ...plan, label: `run ${++number}, ${plan.name}` };
       }

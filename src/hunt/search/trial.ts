@@ -4,9 +4,11 @@ import { stableName, untilMarkersAreWritten } from '../../test-kit/index.ts';
 import { ActiveFaults } from '../faults/active-faults.ts';
 import { REGISTRY } from '../faults/registry-outage.ts';
 import { OpenHistory, RESULTS, type Application, type Caller } from '../history/history.ts';
-import { commitWaitMs, endingOf, isOverdue, type RunState, type AppState } from '../results/ending.ts';
+import { areResultsDue, commitWaitMs, endingOf, isOverdue, type RunState, type AppState } from '../results/ending.ts';
 import type { HuntOptions } from '../results/options.ts';
 import type { Baseline, Ending, Plan, Run } from '../results/run.ts';
+import { shortfallIn } from '../results/verdict.ts';
+import { PARTITIONS } from '../service/input-order.ts';
 import { prepareInput, type Input } from '../service/input.ts';
 import { OutsideResults, runShell } from '../service/outside-results.ts';
 import { QUIET, TICK_MS } from '../service/pauses.ts';
@@ -33,6 +35,8 @@ export const runTrial = (...settings: ConstructorParameters<typeof Trial>): Prom
 export class Trial {
   /** Called once if the run has been idle for some seconds, and only waits for a commit. */
   onCommitWait: ((limitMs: number) => void) | undefined;
+  /** Called once if a result differs after a fault, although a calm run would have all results by then. */
+  onLateResult: ((text: string) => void) | undefined;
   readonly #options: HuntOptions;
   readonly #plan: Plan;
   readonly #baseline: Baseline | undefined;
@@ -42,6 +46,8 @@ export class Trial {
   #app: Supervisor | undefined;
   #results: OutsideResults | undefined;
   #workload: Workload | undefined;
+  /** When a group last had a connected member. */
+  #memberMs = -Infinity;
   /** Undefined while the run goes on. */
   #ending: Ending | undefined;
 
@@ -65,14 +71,18 @@ export class Trial {
 
   /** @param extraVariables for the programs of the user */
   async run(extraVariables?: NodeJS.ProcessEnv): Promise<Run> {
-    const { app, input: files = [], results, reset } = this.#options;
+    const { app, input: files = [], results, reset, config } = this.#options;
     const history = this.#history;
     const faults = this.#faults;
     const site = await openSite(this.#options, this.#plan, faults, history, { ...process.env, ...extraVariables });
     const { kit, relays, variables } = site;
     const stop = (): Promise<unknown> => Promise.all([this.#workload?.command?.stop(), this.#app?.service.stop()]);
     try {
-      const input = await prepareInput(kit.nodes, files);
+      const input = await prepareInput(
+        kit.nodes,
+        files,
+        config?.get(PARTITIONS) === '1' ? 'as given' : (this.#plan.inputOrder ?? 'in turns'),
+      );
       if (reset !== undefined) await runShell('--reset', reset, variables);
       if (results !== undefined) this.#results = new OutsideResults(results, variables, history);
       await this.#results?.readAtStart();
@@ -152,9 +162,11 @@ export class Trial {
       if (workload.failure !== undefined) throw workload.failure;
       site.recorder.read(false);
       await site.decoder.settle();
+      if (site.recorder.hasConnectedMember) this.#memberMs = now();
       const state = this.#state(site, workload);
       this.#ending ??= endingOf(state);
       this.#announceCommitWait(state);
+      this.#announceLateResult(state);
       // The application gets a calm cluster to finish its work.
       if (isOverdue(state)) site.kit.traffic.turbulence?.stop();
       // Not during the work, because a reader can lock a database such as SQLite for the service.
@@ -170,6 +182,15 @@ export class Trial {
     if (limitMs === undefined) return;
     this.onCommitWait?.(limitMs);
     this.onCommitWait = undefined;
+  }
+
+  #announceLateResult(state: RunState): void {
+    const fault = this.#faults.events.findLast((each) => !each.fault.isHarmless);
+    if (!this.onLateResult || !this.#baseline || !fault || this.#isOver() || !areResultsDue(state)) return;
+    const shortfall = shortfallIn({ history: this.#history, faults: this.#faults.used }, this.#baseline);
+    if (shortfall === undefined || this.#results?.failure !== undefined) return;
+    this.onLateResult(`so far ${shortfall}, after this fault: ${fault.text}. The hunt waits for late results`);
+    this.onLateResult = undefined;
   }
 
   #supervisorOf(app: string, site: Site): Supervisor {
@@ -242,6 +263,7 @@ export class Trial {
       exitCode: app.latest.exitCode,
       isDeploying: app.deployment !== undefined,
       isJoining: [...this.#history.joining].some(({ link }) => !link.context.isClosed),
+      memberMs: app.latest.exitCode === undefined && this.#memberMs > app.latest.startMs ? this.#memberMs : Infinity,
       canCommit: this.#options.input !== undefined && this.#history.hasMembers,
       hasFetched: recorder.isFetched(reads),
       hasCommitted: recorder.isCommitted(reads),

@@ -69,7 +69,8 @@ export class Workload {
       const reads = baseline?.second.application.reads ?? recorder.fetchedTopics('any connection');
       this.activeMs = now();
       recorder.read(false);
-      fetchedMs ??= recorder.isFetched(reads) ? now() : undefined;
+      // After a restart, the new instance must fetch the records again.
+      fetchedMs = recorder.isFetched(reads) ? (fetchedMs ?? now()) : undefined;
       committedMs ??= reads.size > 0 && recorder.isCommitted(reads) ? now() : undefined;
       const step: Step = {
         index,
@@ -78,7 +79,9 @@ export class Workload {
         sinceStepMs: now() - stepMs,
         sinceFetchMs: fetchedMs && now() - fetchedMs,
         sinceCommitMs: committedMs && now() - committedMs,
-        commitsPromptly: commitsPromptly(history, index),
+        // A fault can prevent commits.
+        commitsPromptly: commitsPromptly(history, index) || (index === count - 1 && awaited === 'commit'),
+        readyMs: baseline?.second.application.readyMs ?? 0,
         lateCommitMs: commitMs > LATE_COMMIT_MS ? commitMs : undefined,
         begun: this.#begun(),
         awaited: countsByRecord(plan) ? awaited : undefined,

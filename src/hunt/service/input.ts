@@ -3,10 +3,9 @@ import { basename } from 'node:path';
 import { messageOf, printable, systemClock } from '../../base/index.ts';
 import { appendRecords, ensureTopic, type RecordToAppend, type ClusterAccess } from '../../operations/target/index.ts';
 import { fill, readAllContents, recordsOf } from '../../operations/contents/index.ts';
+import { inOrder, RECORDS_PER_STEP, type InputOrder } from './input-order.ts';
 
 const MAX_STEPS = 30;
-/** Some mistakes need a second record in the same fetch. */
-const RECORDS_PER_STEP = 2;
 
 /** The records of each topic. */
 export type Input = readonly (readonly [topic: string, records: readonly RecordToAppend[]])[];
@@ -15,7 +14,7 @@ export type Input = readonly (readonly [topic: string, records: readonly RecordT
  * Creates the topics and schemas of the files, and returns their records.
  * @param files `topic=path`, or the path of a contents file
  */
-export async function prepareInput(target: ClusterAccess, files: readonly string[]): Promise<Input> {
+export async function prepareInput(target: ClusterAccess, files: readonly string[], order: InputOrder): Promise<Input> {
   const all: Input[number][] = [];
   for (const file of files) {
     const [, topic, path] = /^([\w.-]+)=(.+)$/s.exec(file) ?? [];
@@ -26,7 +25,8 @@ export async function prepareInput(target: ClusterAccess, files: readonly string
     if (input.every(([, records]) => records.length === 0)) throw new Error(`${path ?? file} has no records`);
     all.push(...input);
   }
-  return all;
+  const partitionsOf = (topic: string): number => target.image().topics.byName(topic)?.partitions.length ?? 1;
+  return all.map(([topic, records]) => [topic, inOrder(records, partitionsOf(topic), order)]);
 }
 
 const warnings = new Set<string>();

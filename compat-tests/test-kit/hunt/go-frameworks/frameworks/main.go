@@ -34,8 +34,8 @@ func must[T any](value T, err error) T {
 }
 
 // store repeats a failed write for ever.
-func store(value []byte, offset int64) {
-	fmt.Fprintf(ownLog, "{\"atMs\":%d,\"got\":%d}\n", time.Now().UnixMilli(), offset)
+func store(value []byte, partition int32, offset int64) {
+	fmt.Fprintf(ownLog, "{\"atMs\":%d,\"got\":\"%d %d\"}\n", time.Now().UnixMilli(), partition, offset)
 	var order struct {
 		ID     string
 		Amount int
@@ -65,7 +65,7 @@ func greedy() {
 		options = append(options, kgo.GreedyAutoCommit())
 	}
 	for client := franz(options...); ; {
-		client.PollFetches(ctx).EachRecord(func(record *kgo.Record) { store(record.Value, record.Offset) })
+		client.PollFetches(ctx).EachRecord(func(record *kgo.Record) { store(record.Value, record.Partition, record.Offset) })
 	}
 }
 
@@ -76,7 +76,7 @@ func concurrent() {
 		var handlers sync.WaitGroup
 		for _, record := range records {
 			handlers.Go(func() {
-				store(record.Value, record.Offset)
+				store(record.Value, record.Partition, record.Offset)
 				if hasBug {
 					client.MarkCommitRecords(record)
 				}
@@ -103,9 +103,10 @@ func handing() {
 		}
 	}()
 	for message := range must(subscriber.Subscribe(ctx, "orders")) {
+		partition, _ := kafka.MessagePartitionFromCtx(message.Context())
 		offset, _ := kafka.MessagePartitionOffsetFromCtx(message.Context())
 		pipeline <- func() {
-			store(message.Payload, offset)
+			store(message.Payload, partition, offset)
 			message.Ack()
 		}
 		if hasBug {
