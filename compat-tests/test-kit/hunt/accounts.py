@@ -1,4 +1,5 @@
 """Services that write to PostgreSQL. The first argument selects one, and the second is `bug` or `twin`."""
+import json
 import os
 import sys
 import time
@@ -148,6 +149,28 @@ def dying(messages):
         elif not succeeds(insert, order):
             consumer.close()
             time.sleep(3600)
+
+
+due = None
+repeated = set()
+
+
+def postponing(messages):
+    """Has no bug. Keeps a failed write in a file and commits, and repeats the file 15 s after the database is back."""
+    global due
+    for order in orders_in(messages):
+        if not succeeds(insert, order):
+            with open(os.environ["STATE"], "a") as spool:
+                print(json.dumps(order), file=spool)
+    with open(os.environ["STATE"]) as spool:
+        orders = [json.loads(line) for line in spool if line not in repeated]
+    if orders and due is None and succeeds(lambda cursor: cursor.execute("select 1")):
+        due = time.time() + 15
+    if due is not None and time.time() > due:
+        for order in orders:
+            insist(insert, order)
+            repeated.add(json.dumps(order) + "\n")
+        due = None
 
 
 handle = globals()[SERVICE]

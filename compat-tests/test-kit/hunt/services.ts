@@ -127,7 +127,7 @@ function subjectOf(
       '--results',
       sql('select name, amount from results'),
       '--reset',
-      sql('truncate results, seen'),
+      `${sql('truncate results, seen')} && : > ${state}`,
     ];
   };
   return {
@@ -159,6 +159,10 @@ export const SERVICE_SUBJECTS: readonly Subject[] = [
     },
     { name: `${program}, ${service}, the correct twin`, ...subjectOf(program, service, 'twin', format, []) },
   ]),
+  {
+    name: 'accounts.py, postponing, a correct service whose results are 15 s late',
+    ...subjectOf('accounts.py', 'postponing', 'twin', 'JSON', []),
+  },
   ...IN_EACH_FORMAT.flatMap(([program, service, kind, explanation]) =>
     FORMATS.flatMap((format) => [
       {

@@ -83,7 +83,12 @@ test.each([1, 2, 3, 4, 5])('the request that fails alone is the first of a batch
     { dependencies: [{ ...relayed('DB', []), requests }] },
   );
   const calm = { first: run, second: run };
-  const [plan] = plansFrom(SCENARIOS.length * round + 1, SCENARIOS.length, kindsFor(calm, ['dependency-failed-request']), calm);
+  const [plan] = plansFrom(
+    SCENARIOS.length * round + 1,
+    SCENARIOS.length,
+    kindsFor(calm, ['dependency-failed-request']),
+    calm,
+  );
   const firsts = [1, 3, 5, 7, 9].map((call) => ({ dependency: 'DB', call, fail: 'hang', for: '1 s' }));
   expect(firsts).toContainEqual(plan?.faults[0]?.rule);
 });

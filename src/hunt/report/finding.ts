@@ -7,7 +7,7 @@ import type { Change } from '../results/changes.ts';
 import { lastOfKeys } from '../results/comparing.ts';
 import type { Baseline, Run } from '../results/run.ts';
 import { amountsOf } from '../results/totals.ts';
-import { comparisonOf, type Problem } from '../results/verdict.ts';
+import { differencesIn, isLacking, type Problem } from '../results/verdict.ts';
 import { commandOutputOf, named } from '../results/wording.ts';
 import { attemptsOf, timelineOf, type Subject } from './timeline.ts';
 import { inputFinder, tracesOf, type Trace } from './trace.ts';
@@ -39,21 +39,19 @@ export function describeProblem(problem: Problem, run: Run, baseline: Baseline):
 
 /** Says if all missing results have their input in one partition, or were sent to one, although its topic has records in others. */
 function partitionOfLosses(run: Run, baseline: Baseline): string[] {
-  const { topic, missing = [] } = comparisonOf(run, baseline).lacking ?? {};
+  const { topic, missing = [] } = differencesIn(run, baseline).find(isLacking) ?? {};
   if (topic === undefined || missing.length < 2) return [];
-  const inputsOf = inputFinder(topic.name, run, baseline);
-  const hasInput = inputsOf(missing[0] as Written).inputs.length > 0;
-  const placesOf = (result: Written): readonly Place[] =>
-    hasInput ? inputsOf(result).inputs : attemptsOf(result, run);
-  const [place] = placesOf(missing[0] as Written);
+  const groupOf = inputFinder(topic.name, run, baseline);
+  const inputs = missing.map((result) => groupOf(result).inputs);
+  const hasInput = inputs.some(({ length }) => length > 0);
+  const places: (readonly Place[])[] = hasInput ? inputs : missing.map((result) => attemptsOf(result, run));
+  const [place] = places[0] ?? [];
   if (place === undefined) return [];
   const isThere = (other: Place): boolean => placeKey(other) === placeKey(place);
   const hasOthers = run.history.stored.some((each) => each.topic.name === place.topic.name && !isThere(each));
-  return hasOthers && missing.map(placesOf).every((places) => places.length > 0 && places.every(isThere))
-    ? [
-        `All ${missing.length} of these results ${hasInput ? 'have their input in' : 'were sent to'} one partition, ${placeName(place)}.`,
-      ]
-    : [];
+  if (!hasOthers || !places.every((each) => each.length > 0 && each.every(isThere))) return [];
+  const relation = hasInput ? 'have their input in' : 'were sent to';
+  return [`All ${missing.length} of these results ${relation} one partition, ${placeName(place)}.`];
 }
 
 function descriptionOf(problem: Problem, run: Run, baseline: Baseline): Description {

@@ -52,7 +52,10 @@ export interface RunState {
 
 const resumedMs = ({ launchedMs, outageEndMs }: RunState): number => Math.max(launchedMs, outageEndMs);
 
-const hasBadInput = ({ faults }: Plan): boolean => faults.some(({ isBadInput }) => isBadInput);
+export const hasBadInput = ({ faults }: Pick<Plan, 'faults'>): boolean => faults.some(({ isBadInput }) => isBadInput);
+
+/** The time since the last progress, start or outage. */
+const idleMsOf = (state: RunState): number => state.nowMs - Math.max(resumedMs(state), progressMsOf(state.history));
 
 /** Whether a run takes much longer than a calm one. */
 export const isOverdue = (state: RunState): boolean =>
@@ -62,19 +65,18 @@ export const isOverdue = (state: RunState): boolean =>
 
 /** Whether a calm run would have all its results by now. */
 export function areResultsDue(state: RunState): boolean {
-  const { nowMs, baseline, history, hasSent, app } = state;
+  const { baseline, hasSent, app } = state;
   if (baseline === undefined || app === undefined || app.isDeploying || state.hasUnreadResults) return false;
   const startMs = app.hasFetched ? 0 : (baseline.second.application.readyMs ?? 0);
-  const idleMs = nowMs - Math.max(resumedMs(state), progressMsOf(history));
-  return (hasSent || isOverdue(state)) && idleMs > startMs + baseline.pauseMs + TIMER_MARGIN_MS;
+  return (hasSent || isOverdue(state)) && idleMsOf(state) > startMs + baseline.pauseMs + TIMER_MARGIN_MS;
 }
 
 /** Undefined while the run goes on. */
 export function endingOf(state: RunState): Ending | undefined {
-  const { nowMs, untilMs, flags, plan, baseline, history, hasSent, app } = state;
+  const { nowMs, untilMs, flags, plan, baseline, hasSent, app } = state;
   if (hasSent && (app === undefined || hasFinished(state, app))) return 'ended';
   if (nowMs >= untilMs) return 'out of time';
-  const idleMs = nowMs - Math.max(resumedMs(state), progressMsOf(history));
+  const idleMs = idleMsOf(state);
   if (hasSent && idleMs > stopMs(state)) return 'stuck';
   if (baseline === undefined) return hasSent && idleMs > 2 * Math.max(QUIET.stuck, flags.wait) ? 'ended' : undefined;
   if (!isOverdue(state)) return undefined;
@@ -98,16 +100,13 @@ function stuckMs(state: RunState, baseline: Baseline): number {
  * at once. A silent one with an open connection keeps its session, because a handler that blocks looks the same.
  */
 function hasLeftGroup(state: RunState, baseline: Baseline): boolean {
-  const { nowMs, plan, history, hasSent, app } = state;
+  const { nowMs, plan, hasSent, app } = state;
   // Some applications close their consumer between two batches.
   if (!hasSent || app === undefined || !baseline.second.application.hasFetched) return false;
   // The pauses of a client between its attempts to connect can grow as long as an outage.
-  const waitMs = Math.max(
-    lateMs(state, baseline),
-    QUIET.unsure,
-    ...plan.faults.map(({ durationMs = 0 }) => durationMs),
-  );
-  return nowMs - Math.max(app.memberMs, resumedMs(state), progressMsOf(history)) > waitMs;
+  const outagesMs = plan.faults.map(({ durationMs = 0 }) => durationMs);
+  const waitMs = Math.max(lateMs(state, baseline), QUIET.unsure, ...outagesMs);
+  return Math.min(nowMs - app.memberMs, idleMsOf(state)) > waitMs;
 }
 
 /** To stop at a bad record is no failure, so it is not worth a long wait. Infinity for other runs. */

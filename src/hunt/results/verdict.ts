@@ -5,6 +5,7 @@ import { amountOf, comparesResults } from './baseline.ts';
 import { changesOf, type Change } from './changes.ts';
 import { differences, isRight, OF_STREAMS, reorderings, type Difference, type Reordering } from './comparing.ts';
 import { BAD_VALUE, idOf, isBad, RESULTS, type History, type StoredRecord, type Written } from '../history/history.ts';
+import { hasBadInput } from './ending.ts';
 import type { HuntFlags } from './options.ts';
 import type { Fault } from '../faults/kinds.ts';
 import type { Baseline, Run } from './run.ts';
@@ -39,35 +40,26 @@ export interface Verdict {
   readonly uncompared?: string | undefined;
 }
 
-interface Comparison {
-  readonly badRecords: number;
-  /** With the differences that bad records may cause, and without them. */
-  readonly plain: readonly Difference[];
-  readonly all: readonly Difference[];
-  /** The first one with missing results. */
-  readonly lacking: Difference | undefined;
-  readonly example: { readonly missing: Written | undefined; readonly change: Change | undefined };
-}
-
 /** A command that merely fails says less than a run that shows what has happened to a record. */
 export const isOnlyCommandFailure = ({ problem, run }: Verdict): boolean =>
   problem?.kind === 'failure' && run.exitCode !== 0;
 
-export function comparisonOf({ history, faults }: Pick<Run, 'history' | 'faults'>, { expected }: Baseline): Comparison {
+/** How a run differs from the calm runs, without what its bad records may cause. */
+export function differencesIn({ history, faults }: Pick<Run, 'history' | 'faults'>, baseline: Baseline): Difference[] {
   const badRecords = faults.filter(({ isBadInput }) => isBadInput).length;
-  const plain = differences(expected, history).map((each) => inOrderOfInput(each, history));
-  const all = plain.map((each) => (badRecords > 0 ? withoutBadRecords(each, history, badRecords) : each));
-  const lacking = all.find(({ missing }) => missing.length > 0);
-  const example = { missing: lacking?.missing[0], change: lacking && changesOf(lacking, history)[0] };
-  return { badRecords, plain, all, lacking, example };
+  const all = differences(baseline.expected, history).map((each) => inOrderOfInput(each, history));
+  return all.map((each) => (badRecords > 0 ? withoutBadRecords(each, history, badRecords) : each));
 }
 
+export const isLacking = ({ missing }: Difference): boolean => missing.length > 0;
+
 /** Names a result that a run lacks or has wrong. */
-export function shortfallIn(...run: Parameters<typeof comparisonOf>): string | undefined {
-  const { lacking, example } = comparisonOf(...run);
-  const { missing, change } = example;
-  if (lacking === undefined || missing === undefined) return undefined;
-  return `${missingOf(lacking)}, such as ${change ? `${named(change.actual)} in place of ${named(change.expected)}` : named(missing)}`;
+export function shortfallIn(run: Pick<Run, 'history' | 'faults'>, baseline: Baseline): string | undefined {
+  const lacking = differencesIn(run, baseline).find(isLacking);
+  if (lacking === undefined) return undefined;
+  const [change] = changesOf(lacking, run.history);
+  const wrong = change ? `${named(change.actual)} in place of ` : '';
+  return `${missingOf(lacking)}, such as ${wrong}${named(change?.expected ?? (lacking.missing[0] as Written))}`;
 }
 
 /** A run has failed if its verdict has a problem. The same rule holds in the search and in its replays. */
@@ -80,8 +72,10 @@ export function judge(run: Run, baseline: Baseline, flags: HuntFlags): Verdict {
   if (ending === 'never fetched') return { run, duplicates: 0, uncompared: 'the application did not begin to fetch' };
   if (run.resultsFailure !== undefined) return { run, duplicates: 0, uncompared: run.resultsFailure };
   if (run.missed !== undefined && run.faults.length === 0) return { run, duplicates: 0, uncompared: run.missed };
-  const { badRecords, plain, all, lacking, example } = comparisonOf(run, baseline);
-  if (badRecords > 0 && ending === 'stuck' && plain.some(({ missing }) => missing.length > 0)) {
+  const all = differencesIn(run, baseline);
+  const lacking = all.find(isLacking);
+  const example = { missing: lacking?.missing[0], change: lacking && changesOf(lacking, history)[0] };
+  if (ending === 'stuck' && hasBadInput(run) && differences(baseline.expected, history).some(isLacking)) {
     // Totals grow too high if the application repeats the records before the bad one.
     const isAbsent = lacking !== undefined && example.change === undefined;
     const record = run.faults.some(({ rule }) => 'tombstone' in rule) ? 'the tombstone' : 'the bad record';
