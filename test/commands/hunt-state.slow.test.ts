@@ -36,6 +36,7 @@ const program = bundled(
   const insist = (path) => call(path).catch(() => sleep(200).then(() => insist(path)));
   const pending = [];
   let next;
+  let hasPolled = false;
   const work = {
     careless: ({ id }) => call('/set/' + id + '/1').catch(() => {}),
     adding: ({ item }) => insist('/add/' + item + '/1'),
@@ -49,9 +50,10 @@ const program = bundled(
       setInterval(() => consumer.commitOffsets([{ topic: 'orders', partition: 0, offset: String(next) }]), 8000);
     });
   consumer.subscribe({ topic: 'orders', fromBeginning: true }).then(() => consumer.run({
-    autoCommit: mode !== 'batching',
+    autoCommit: mode !== 'batching' && mode !== 'discarding',
     eachBatchAutoResolve: mode !== 'resolving',
     eachBatch: async ({ batch, resolveOffset }) => {
+      if (mode === 'discarding' && !hasPolled && (hasPolled = true) && batch.firstOffset() !== '0') return void resolveOffset(batch.lastOffset());
       if (mode === 'resolving')
         return Promise.allSettled(batch.messages.map(({ value, offset }, at) => sleep(100 * at).then(() => call('/set/' + JSON.parse(value).id + '/1')).then(() => resolveOffset(offset))));
       try {
@@ -61,6 +63,7 @@ const program = bundled(
           else await work(JSON.parse(value));
           resolveOffset(offset);
           next = +offset + 1;
+          if (mode === 'discarding') await consumer.commitOffsets([{ topic: 'orders', partition: batch.partition, offset: String(next) }]);
         }
       } catch (error) {
         if (mode !== 'dropping') throw error;
@@ -89,11 +92,13 @@ async function database(): Promise<{ url: string; flags: string[] }> {
   return { url, flags: ['--results', `cat ${table}`, '--reset', `: > ${table}`] };
 }
 
+/** The input has one partition, unless the flags have `--config`. */
 async function hunt(app: string, flags: readonly string[], orders = ORDERS): Promise<[number, string]> {
   const { url, flags: ofResults } = await database();
   const input = `orders=${saved('orders.txt', orders.join('\n'))}`;
+  const partitions = flags.includes('--config') ? [] : ['--config', 'num.partitions=1'];
   const results = flags.includes('--results') ? [] : ofResults;
-  const words = ['--app', app, '--input', input, '--wait', '1s', '--runs', '1', ...results, ...flags];
+  const words = ['--app', app, '--input', input, '--wait', '1s', '--runs', '1', ...results, ...partitions, ...flags];
   return runHunt([...words, '--save', saved('found.json', '')], { STOCK_URL: url });
 }
 
@@ -179,6 +184,20 @@ const LIMIT_MS = 300_000;
       faults({ topic: 'orders', tombstone: 4 }),
       3,
       /Batch: .*no value.*\nTimeline:\n.*a tombstone.* is written.*\n.* gets offsets/,
+    ],
+    [
+      'sends one more record to a service that is idle after a restart, and names the missing result early',
+      'discarding',
+      faults({ api: 'OffsetCommit', call: 1, kill: 'after' }),
+      3,
+      /so far \d of 8 lines of the results missing, such as the text "order-1 1", after this fault: the application is killed[^]*FOUND: \d of 8 lines of the results (is|are) lost/,
+    ],
+    [
+      'goes back to one partition for a service whose results depend on the order of all records',
+      'replacing',
+      ['--config', 'num.partitions=3', ...faults(KILL)],
+      0,
+      /starts again with --config num.partitions=1[^]*No record was lost[^]*has its input in one partition/,
     ],
     ['only states a stop at a bad record', 'careful', faults(BAD_RECORD), 0, /stops at the bad record.*--fail-on-stop/],
     [

@@ -147,6 +147,13 @@ export class Recorder implements Check {
     return this.#allReach(topicNames, (place) => this.#account.fetches.positions(place).map(({ offset }) => offset));
   }
 
+  /** Whether clients have fetched from some partitions of a topic, but not yet from all. */
+  get hasUnfetchedPartition(): boolean {
+    const { fetches } = this.#account;
+    const names = new Set(fetches.topics().map(({ name }) => name));
+    return this.#places().some((place) => names.has(place.topic.name) && fetches.firstOffsetOf(place) === undefined);
+  }
+
   isCommitted(topicNames: ReadonlySet<string>): boolean {
     return this.#allReach(topicNames, (place) => [...this.#account.offsets.committedAt(place).values()]);
   }

@@ -212,6 +212,39 @@ test('says which request a client repeats in a standstill', () => {
   expect(report).not.toMatch(/Heartbeat/);
 });
 
+test.each([
+  [
+    'LeaveGroup',
+    3_000,
+    '3.00 s  instance 1 sends its last request to the brokers, LeaveGroup, and gets no error. It still runs at 72.00 s',
+  ],
+  ['Heartbeat', 71_000, '2.00 s  instance 1 sends its last Fetch request, and gets no error. It still runs at 72.00 s'],
+  ['Fetch', 71_000, undefined],
+])('shows since when an instance is silent whose last request is %s at %i ms', (lastApi, lastMs, expected) => {
+  const link = { openedMs: 0 };
+  const requests = [
+    ['Fetch', 2_000],
+    [lastApi, lastMs],
+  ].map(([api, arrivedMs], order) => ({ api, arrivedMs, order, client, link }) as SeenRequest);
+  const report = lossOf(
+    { ...STANDSTILL, ...printing() },
+    { responses: new Map([['', { outcome: 'no error', requests }]]) },
+  );
+  expect(timelineIn(report).find((line) => line.includes('its last'))).toBe(expected);
+});
+
+test.each([
+  ['o-1,o-4', ['All 2 of these results have their input in one partition, orders-1.']],
+  ['o-1,o-2', null],
+])('says whether the losses are in one partition if only %s are there', (actual, expected) => {
+  const stored = recordsOf('orders', ['o-1', 'o-2', 'o-3', 'o-4']).map((each, at) => ({
+    ...each,
+    partition: [0, 1, 1, 2][at] ?? 0,
+  }));
+  const report = reportOf(['o-1', 'o-2', 'o-3', 'o-4'], 'o-1,o-2,o-3,o-4', actual, {}, { stored });
+  expect(report.match(/^All .*/gm)).toEqual(expected);
+});
+
 test('shows a wrong total in a standstill as it is', () => {
   expect(reportOf(DEPOSITS, 'ann 60', 'ann 57', STANDSTILL, {})).toContain('Actual:   the text "ann 57"');
 });

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { historyOf, baselineWith, faultsOf, runOf } from '../../../test/support/hunted-runs.ts';
 import type { Commit } from '../../observing/index.ts';
-import { endingOf, type RunState, type AppState } from './ending.ts';
+import { areResultsDue, endingOf, type RunState, type AppState } from './ending.ts';
 import type { History, FetchedRange } from '../history/history.ts';
 
 const ALL = historyOf(['a', 'b', 'c']);
@@ -29,7 +29,11 @@ function goneOn(...times: number[]): History {
 }
 
 /** The ending of a run in which nothing happens after time 0, and the first whole second at which it is known. */
-function endOf(state: Partial<RunState>, appState: Partial<AppState>): string {
+function endOf(
+  state: Partial<RunState>,
+  appState: Partial<AppState>,
+  decide: (state: RunState) => string | undefined = endingOf,
+): string {
   const app: AppState = {
     ...runOf(ALL).application,
     exitCode: undefined,
@@ -41,7 +45,7 @@ function endOf(state: Partial<RunState>, appState: Partial<AppState>): string {
     ...appState,
   };
   for (let seconds = 0; ; seconds++) {
-    const ending = endingOf({
+    const ending = decide({
       nowMs: seconds * 1_000 + 1,
       flags: { wait: 20_000 },
       untilMs: 300_000,
@@ -148,4 +152,13 @@ test.each<Case>([
   ['during a deployment', {}, { isDeploying: true }, 'out of time at 300'],
 ])('a run with faults %s', (_, state, appState, expected) => {
   expect(endOf(state, appState)).toBe(expected);
+});
+
+test.each<Case>([
+  ['soon after the last progress', {}, {}, 'due at 2'],
+  ['only after an outage', { outageEndMs: 8_000 }, {}, 'due at 10'],
+  ['later if the calm runs were slow', { baseline: baselineWith({ ...ALL, workMs: 24_000 }) }, {}, 'due at 26'],
+  ['later if an instance may still be starting', {}, { hasFetched: false }, 'due at 3'],
+])('a missing result is named %s', (_, state, appState, expected) => {
+  expect(endOf(state, appState, (each) => (areResultsDue(each) ? 'due' : undefined))).toBe(expected);
 });

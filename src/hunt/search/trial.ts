@@ -19,7 +19,7 @@ import { Workload } from './workload.ts';
 
 /** The pause between two calls of `--results`. */
 const POLL_MS = 500;
-/** From the first fetch of an application until it has fetched its other partitions too. */
+/** From the first fetch of an application until it has fetched its other topics too. */
 const OTHER_FETCHES_MS = 300;
 /** The longest wait for the first fetch of an application that may never fetch, ms. */
 export const FIRST_START_MS = 20_000;
@@ -214,7 +214,7 @@ export class Trial {
   }
 
   /** Waits for its first fetch, because a consumer that begins at the end would miss the first records of the command. */
-  async #startApplication({ kit }: Site, app: Service, hasInput: boolean): Promise<number | undefined> {
+  async #startApplication({ kit, recorder }: Site, app: Service, hasInput: boolean): Promise<number | undefined> {
     const startMs = now();
     app.start();
     const mustFetch = hasInput || this.#baseline?.second.application.readyMs !== undefined;
@@ -224,7 +224,9 @@ export class Trial {
     for (let activeMs = startMs; now() - startMs < limitMs && !this.#isOver() && isRunning();) {
       await sleep(systemClock, TICK_MS);
       if ([...callers.values()].some(({ api }) => api === 'Fetch' || api === 'ShareFetch')) {
+        const untilMs = now() + QUIET.calm;
         await sleep(systemClock, OTHER_FETCHES_MS);
+        while (hasInput && recorder.hasUnfetchedPartition && now() < untilMs) await sleep(systemClock, TICK_MS);
         return now() - startMs;
       }
       if (now() >= this.#untilMs()) this.#ending = 'out of time';
