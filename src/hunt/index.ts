@@ -11,7 +11,6 @@ import type { HuntOptions, Session } from './results/options.ts';
 import type { Baseline } from './results/run.ts';
 import type { Problem, Verdict } from './results/verdict.ts';
 import { learn } from './search/learning.ts';
-import { obstacleToPartitions } from './search/partitions.ts';
 import { Search, tryPlan } from './search/search.ts';
 import { shrink } from './search/shrinking.ts';
 import { PARTITIONS } from './service/input-order.ts';
@@ -79,9 +78,8 @@ async function huntIn(session: Session): Promise<Hunted> {
   if (refusal !== undefined) return { result: inconclusive(refusal) };
   const baseline = await learn(session);
   if ('outcome' in baseline) return { result: baseline };
-  const obstacle = await obstacleToPartitions(session, baseline);
-  if (obstacle !== undefined) {
-    session.say(`${obstacle}, so the hunt starts again with --config ${PARTITIONS}=1`);
+  if ('needsOnePartition' in baseline) {
+    session.say(`${baseline.needsOnePartition}, so the hunt starts again with --config ${PARTITIONS}=1`);
     const config = new Map(session.options.config).set(PARTITIONS, '1');
     return huntIn({ ...session, options: { ...session.options, config } });
   }

@@ -144,11 +144,13 @@ const LIMIT_MS = 300_000;
 
 (process.platform === 'linux' ? describe : describe.skip)('ottla hunt with a service', () => {
   test.concurrent(
-    'finds a line that is lost after the first commit in its first run, and prints how to repeat that',
+    'finds a line that is lost after the first commit in its first run, and prints how to repeat that single fault without replays',
     async () => {
       const story =
-        /run 1, seed 1, a kill after a commit \(1 fault\)[^]*FOUND: 1 of 6 lines of the results is lost[^]*"\|order-0"[^]*after the 1st OffsetCommit request[^]*delivered once, and committed[^]*--faults [^]*replay of 1 rule[^]*3 of 3 replays failed[^]*ottla hunt --app .* --results .* --reset .* --input orders=\S+ --wait 1s --faults \S+\n$/;
-      expect(await hunt(...withTable('early'), ...input)).toEqual([3, expect.stringMatching(story)]);
+        /run 1, seed 4, a kill after a commit \(1 fault\)[^]*FOUND: 1 of 6 lines of the results is lost[^]*"\|order-0"[^]*after the 1st OffsetCommit request[^]*delivered once, and committed[^]*To repeat them:\n +ottla hunt --app .* --results .* --reset .* --input orders=\S+ --wait 1s --faults \S+\n$/;
+      const [code, output] = await hunt(...withTable('early'), ...input);
+      expect([code, output]).toEqual([3, expect.stringMatching(story)]);
+      expect(output).not.toMatch(/replay/i);
     },
     LIMIT_MS,
   );
@@ -164,7 +166,7 @@ const LIMIT_MS = 300_000;
         '--schema-registry-port',
         String(port + 3),
         '--seed',
-        '5',
+        '9',
         '--runs',
         '1',
       ];
@@ -208,7 +210,7 @@ const LIMIT_MS = 300_000;
     ],
     [
       'shows that a consumer without a group begins at the end',
-      app('following'),
+      [...app('following'), '--config', 'num.partitions=1'],
       { api: 'Produce', call: 1, kill: 'before' },
       3,
       /instance 2 begins at the end of orders-0, at offset \d; it has no group/,
@@ -349,7 +351,7 @@ const LIMIT_MS = 300_000;
     'sends %s, and reports a --results that fails',
     async (name, content, rows) => {
       const table = saved('table', '');
-      const flags = [...app('correct', table), '--input', `orders=${saved(name, content)}`];
+      const flags = [...app('correct', table), '--input', `orders=${saved(name, content)}`, '-c', 'num.partitions=1'];
       expect(await hunt(...flags, '--results', 'echo no such table >&2; exit 4')).toEqual([
         1,
         expect.stringContaining('--results exited with 4: no such table'),
@@ -361,7 +363,7 @@ const LIMIT_MS = 300_000;
 
   test.concurrent.each([
     [['--app', 'true'], 2, 'name a service and its input'],
-    [['--app', 'true', ...input, '--only', 'kil'], 2, 'kil is no kind of fault. The kinds are dependency-outage,'],
+    [['--app', 'true', ...input, '--only', 'kil'], 2, 'kil is no kind of fault. The kinds are dependency-restart,'],
     [['--input', 'orders=x'], 2, '--input needs the service'],
     [['--app', 'true', '--input', `orders=${saved('empty.txt', '\n')}`], 1, 'has no records'],
     [['--app', 'true', '--input', saved('lines.txt', 'tea')], 1, 'name the topic: --input TOPIC='],

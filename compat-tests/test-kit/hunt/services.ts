@@ -34,7 +34,7 @@ const BUGS: readonly Bug[] = [
     'accounts.py',
     'dying',
     'confluentinc/kafka-connect-jdbc/issues/515',
-    /did not finish[^]*works again[^]*not committed/,
+    /(did not finish|made no progress)[^]*sends its last request[^]*not committed/,
   ],
   [
     'bills.py',
@@ -45,7 +45,13 @@ const BUGS: readonly Bug[] = [
   ],
   ['bills.py', 'batching', 'spring-cloud/spring-cloud-stream/issues/2355', DROPPED_BATCH, 'PROTOBUF'],
   ['bills.py', 'lingering', 'faust-streaming/faust/pull/273', EARLY_COMMIT, 'AVRO'],
-  ['invoices.cjs', 'caching', 'heetch/avro/pull/143', /did not finish[^]*works again\n.*prints: retrying/, 'AVRO'],
+  [
+    'invoices.cjs',
+    'caching',
+    'heetch/avro/pull/143',
+    /(did not finish|made no progress)[^]*works again\n.*prints: retrying/,
+    'AVRO',
+  ],
   ['invoices.cjs', 'remembering', 'cerner/common-kafka/pull/45', /wrong[^]*the new instance has joined[^]*lower/],
   [
     'invoices.cjs',

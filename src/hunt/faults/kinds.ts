@@ -34,11 +34,15 @@ const KINDS: readonly FaultKind<Fault>[] = [
   REQUEST_FAULT,
 ];
 
-/** By the bugs of the compat suite that each finds for one second of its run, without those that an earlier one has found. */
-const ORDER =
-  `dependency-outage dependency-restart kill-after-commit registry-lookup registry-subject dependency-cut dependency-failed-request kill-before-commit bad-record tombstone freeze dependency-hang sigterm kill-at-work dependency-stall rolling-deployment slow-coordinator moving-leaders failing-writes broker-outage turbulence dependency-long-outage writes-in-doubt broker-long-outage broker-longest-outage`.split(
-    /\s+/,
-  );
+/**
+ * By the bugs of the compat suite and the manual that each finds for a second of its run. A bug counts mainly for the first kind that
+ * finds it. Kinds with many faults in one run count less, because their findings need replays.
+ */
+const ORDER = `
+  dependency-restart dependency-failed-request registry-lookup kill-after-commit kill-before-commit tombstone sigterm freeze
+  rolling-deployment dependency-hang slow-coordinator dependency-outage dependency-cut moving-leaders writes-in-doubt
+  failing-writes bad-record kill-at-work turbulence broker-outage registry-subject dependency-stall
+  dependency-long-outage broker-long-outage broker-longest-outage`.split(/\s+/);
 
 /** In the order of a search. */
 export const SCENARIOS: readonly Scenario<Fault>[] = KINDS.flatMap(({ scenarios }) => scenarios).sort(

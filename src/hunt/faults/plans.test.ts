@@ -40,8 +40,8 @@ test.each([
 
 test('each dependency has a run of its own', () => {
   expect(plansOf('dependency-outage', TEXT, 3).map(({ name }) => name)).toEqual([
-    'seed 1, an outage of the dependency PRICES',
-    'seed 1, an outage of the dependency STORE',
+    'seed 12, an outage of the dependency PRICES',
+    'seed 12, an outage of the dependency STORE',
   ]);
 });
 

@@ -47,16 +47,11 @@ export function* plansFrom(
   calmRuns: CalmRuns,
 ): Generator<SeededPlan, void> {
   const { first, second } = calmRuns;
-  const { listedEnds } = second.history;
-  // A consumer that begins at the end nearly always loses records in a kill before its first commit.
-  const beginsAtEnd = listedEnds.has('latest') && !listedEnds.has('earliest');
-  const isFirst = ({ id }: Scenario<Fault>): number => Number(beginsAtEnd && id === 'kill-before-commit');
-  const scenarios = SCENARIOS.toSorted((one, other) => isFirst(other) - isFirst(one));
   for (let passed = 0; passed < count; passed++) {
     const seed = (firstSeed + passed) % (MAX_TURBULENCE_SEED + 1);
     const index = Math.max(seed - 1, 0);
     const round = Math.floor(index / SEEDS_OF_ROUND);
-    for (const kind of kinds.filter(({ scenario }) => scenario === scenarios[index % SEEDS_OF_ROUND])) {
+    for (const kind of kinds.filter(({ scenario }) => scenario === SCENARIOS[index % SEEDS_OF_ROUND])) {
       const { scenario, dependency } = kind;
       const faults = scenario.plan({ first, second, round, dependency, random: new SeededRandom(seed) });
       const plan = { kind, seed, name: `seed ${seed}, ${kind.name}`, faults };

@@ -118,8 +118,6 @@ export class OpenHistory {
   readonly joining = new Set<SeenRequest>();
   /** When the last SyncGroup request arrived, and the heartbeats of the classic protocol since. */
   heartbeatsMs: number[] = [];
-  /** The ends of partitions that clients have asked for with ListOffsets. */
-  readonly listedEnds = new Set<'earliest' | 'latest'>();
   /** The longest timeout of a Produce request or a session. */
   longestTimeoutMs = 0;
   /** The last new record or line, or the end of the command. */

@@ -3,7 +3,6 @@ import { systemClock } from '../../base/index.ts';
 import {
   dataBatches,
   isAborted,
-  LATEST,
   mapRecords,
   partitionsProduced,
   placeKey,
@@ -22,12 +21,11 @@ import {
 } from '../../observing/index.ts';
 import { stableName } from '../../test-kit/index.ts';
 import { ErrorCode, errorName } from '../../wire/index.ts';
-import { apis, ListOffsets, Produce, type ProduceRequest } from '../../wire/messages/index.ts';
+import { apis, Produce, type ProduceRequest } from '../../wire/messages/index.ts';
 import type { Decoder } from './decoder.ts';
 import { idOf, type OpenHistory, type ProduceAttempt } from './history.ts';
 import { noteResponse } from './responses.ts';
 
-const EARLIEST = -2;
 const JOINS: ReadonlySet<string> = new Set(['JoinGroup', 'ConsumerGroupHeartbeat', 'StreamsGroupHeartbeat']);
 /** The requests that faults aim at. */
 const COUNTED: ReadonlySet<string> = new Set([
@@ -67,10 +65,6 @@ export class Recorder implements Check {
     const produce = exchange.bodyOf(Produce.request);
     this.#count(request, produce?.acks !== 0);
     if (produce !== undefined) return this.#produces(produce, request);
-    for (const { timestamp } of exchange.bodyOf(ListOffsets.request)?.topics.flatMap(({ partitions }) => partitions) ??
-      [])
-      if (timestamp === LATEST || timestamp === EARLIEST)
-        this.#history.listedEnds.add(timestamp === LATEST ? 'latest' : 'earliest');
     return JOINS.has(request.api) ? this.#joins(exchange, request) : undefined;
   }
 

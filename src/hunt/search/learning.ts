@@ -10,16 +10,17 @@ import {
   OWN_BROKERS_ADVICE,
 } from '../results/baseline.ts';
 import { RESULTS } from '../history/history.ts';
-import type { Session } from '../results/options.ts';
+import type { HuntOptions, Session } from '../results/options.ts';
 import { PARTITIONS } from '../service/input-order.ts';
 import { watchOwnBrokers } from '../service/own-brokers.ts';
 import { QUIET } from '../service/pauses.ts';
 import { found, inconclusive, type Result } from '../report/result.ts';
 import type { Baseline, Plan, Run } from '../results/run.ts';
 import { describeProblem } from '../report/finding.ts';
-import { hasSeveralPartitions, mayVary } from '../results/totals.ts';
-import { FIRST_START_MS, Trial } from './trial.ts';
-import { findingIn } from '../results/verdict.ts';
+import { amountsIn } from '../results/standstill.ts';
+import { hasGotAllInput, hasSeveralPartitions, mayVary } from '../results/totals.ts';
+import { FIRST_START_MS, runTrial, Trial } from './trial.ts';
+import { findingIn, judge } from '../results/verdict.ts';
 import { evidenceOf } from '../results/wording.ts';
 
 /** When the hunt says that no client has come. */
@@ -27,6 +28,9 @@ const HINT_MS = 10_000;
 /** What an application without a fetch gets for its start, besides twice the time until its last output. */
 const START_MARGIN_MS = 3_000;
 const CALM: Plan = { name: 'calm', faults: [] };
+
+const isSpread = ({ input, history, application }: Run, { config }: HuntOptions): boolean =>
+  input.length > 0 && config?.get(PARTITIONS) !== '1' && hasSeveralPartitions(history, application);
 
 /** Most clients commit when they close. Then the timer of their commits is probably longer than the run has waited. */
 function commitsOnlyAtStop({ input, history, startMs, durationMs }: Run): boolean {
@@ -37,10 +41,12 @@ function commitsOnlyAtStop({ input, history, startMs, durationMs }: Run): boolea
 
 /**
  * Resolves to the result of the hunt if the calm runs leave nothing to search for. A second run shows which values vary. If none
- * looks as if it could, that run waits until a run with faults differs from the first.
+ * looks as if it could, that run waits until a run with faults differs from the first. A service that is written for one partition
+ * would raise false alarms on several, because each fault changes the order in which it reads them.
  */
-export async function learn(session: Session): Promise<Baseline | Result> {
-  const { words, results, reset } = session.options;
+export async function learn(session: Session): Promise<Baseline | Result | { needsOnePartition: string }> {
+  const { options, endMs, say } = session;
+  const { words, results, reset } = options;
   let first = await calmRun(session, 'calm run', CALM);
   if (!('outcome' in first) && commitsOnlyAtStop(first))
     first = await calmRun(session, 'calm run again, because the application committed only when it was stopped', {
@@ -48,9 +54,25 @@ export async function learn(session: Session): Promise<Baseline | Result> {
       commitsSeldom: true,
     });
   if ('outcome' in first) return first;
+  const { history, application } = first;
+  if (isSpread(first, options) && !hasGotAllInput(history, application))
+    return { needsOnePartition: 'the application does not read all partitions' };
+  const amounts = amountsIn(history, application);
+  const hasOwnWords = mayVary(history, application);
+  let reordered: Run | undefined;
+  // If each record has a result with only its words, no order can matter.
+  if (isSpread(first, options) && (hasOwnWords || amounts.results < amounts.inputs)) {
+    say('calm run with the partitions in another order');
+    reordered = await runTrial(options, { ...CALM, first, inputOrder: 'by partition' }, undefined, () => endMs);
+  }
+  const differs = (baseline: Baseline): boolean =>
+    reordered !== undefined && judge(reordered, baseline, options).problem !== undefined;
+  const ofFirst = baselineOf(first, first, FIRST_START_MS);
   const isRepeatable = words.length === 0 && (results === undefined || reset !== undefined);
-  if (!isRepeatable || mayVary(first.history, first.application)) return learnAgain(session, first);
-  return announced(session, baselineOf(first, first, FIRST_START_MS));
+  if (isRepeatable && !(reordered ? differs(ofFirst) : hasOwnWords)) return announced(session, ofFirst);
+  const baseline = await learnAgain(session, first);
+  if ('outcome' in baseline || !differs(baseline)) return baseline;
+  return { needsOnePartition: 'the results depend on the order of records in different partitions' };
 }
 
 /** @param known an earlier baseline, whose lines are not said again */
@@ -115,7 +137,7 @@ async function calmRun({ options, endMs, say }: Session, label: string, plan: Pl
   };
   const run = await watchOwnBrokers((variables) => trial.run(variables), onOwnBrokers).finally(() => hint.cancel());
   const [failure, ...advice] = calmFailureOf(run, options, hasOwnBrokers) ?? [];
-  if (failure !== undefined && run.input.length > 0 && hasSeveralPartitions(run.history, run.application))
+  if (failure !== undefined && isSpread(run, options))
     advice.push(`The input is in several partitions. If the application needs one, add --config ${PARTITIONS}=1.`);
   if (failure !== undefined)
     return inconclusive(`Nothing was compared, because ${failure}.`, ...advice, ...evidenceOf(run));

@@ -156,6 +156,7 @@ export class Trial {
       baseline: this.#baseline,
       isOver: this.#isOver,
     };
+    if (this.#history.hasMembers) this.#memberMs = now();
     const workload = (this.#workload = new Workload(this.#options.words, input, surroundings));
     while (!this.#isOver()) {
       await sleep(systemClock, TICK_MS);

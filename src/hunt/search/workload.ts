@@ -56,7 +56,7 @@ export class Workload {
 
   async #due(index: number, count: number): Promise<boolean> {
     const { site, faults, history, plan, baseline, isOver } = this.#run;
-    const stepMs = now();
+    let stepMs = now();
     const commitMs = (plan.pacedFor ?? plan.faults).some(({ aimsAtCommit }) => aimsAtCommit)
       ? (baseline?.commitMs ?? 0)
       : 0;
@@ -72,6 +72,9 @@ export class Workload {
       // After a restart, the new instance must fetch the records again.
       fetchedMs = recorder.isFetched(reads) ? (fetchedMs ?? now()) : undefined;
       committedMs ??= reads.size > 0 && recorder.isCommitted(reads) ? now() : undefined;
+      const isHeld = faults.holdsInput(count - index);
+      // The time to catch up begins when a deployment has ended.
+      if (isHeld && index === count - 1) stepMs = now();
       const step: Step = {
         index,
         count,
@@ -87,7 +90,7 @@ export class Workload {
         awaited: countsByRecord(plan) ? awaited : undefined,
         isInOutage: now() < faults.outageEndMs,
       };
-      if (!faults.holdsInput(count - index) && isDue(step)) break;
+      if (!isHeld && isDue(step)) break;
     }
     return !isOver();
   }
