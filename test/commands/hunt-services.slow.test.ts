@@ -209,11 +209,11 @@ const LIMIT_MS = 300_000;
       /without the words that vary[^]*order-1"/,
     ],
     [
-      'shows that a consumer without a group begins at the end',
-      [...app('following'), '--config', 'num.partitions=1'],
+      'shows that a consumer of one partition, without a group, begins at the end',
+      app('following'),
       { api: 'Produce', call: 1, kill: 'before' },
       3,
-      /instance 2 begins at the end of orders-0, at offset \d; it has no group/,
+      /does not read all partitions, so the hunt starts again[^]*instance 2 begins at the end of orders-0, at offset \d; it has no group/,
     ],
     [
       'cannot judge results that it does not see',

@@ -93,7 +93,7 @@ const LIMIT_MS = 300_000;
     'finds a dropped record, shrinks the faults to one, and saves it',
     async () => {
       const junit = join(folder, 'reports/hunt.xml');
-      const [code, output] = await hunt(['--seed', '14', '--junit', junit], ...shop('careless'));
+      const [code, output] = await hunt(['--only', 'writes-in-doubt', '--junit', junit], ...shop('careless'));
       expect([code, output]).toEqual([
         3,
         expect.stringMatching(

@@ -46,6 +46,7 @@ export const runOf = (history: History, changes: Partial<Run> = {}): Run => ({
   instances: [],
   findings: [],
   hasClient: true,
+  skipsPartition: false,
   resultsFailure: undefined,
   application: {
     reads: new Set(['orders']),

@@ -8,6 +8,9 @@ export const KEPT_BYTES = 4_000;
 /** No JSON, Avro, Protobuf, XML or number. */
 export const BAD_VALUE = '{unparsable';
 
+/** The APIs with which a consumer joins a group. */
+export const JOINS: ReadonlySet<string> = new Set(['JoinGroup', 'ConsumerGroupHeartbeat', 'StreamsGroupHeartbeat']);
+
 /** A key or value with a schema is here in the JSON that `ottla consume` prints. */
 export interface Written {
   /** Without the parts of the name that vary between runs. */

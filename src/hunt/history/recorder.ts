@@ -23,10 +23,9 @@ import { stableName } from '../../test-kit/index.ts';
 import { ErrorCode, errorName } from '../../wire/index.ts';
 import { apis, Produce, type ProduceRequest } from '../../wire/messages/index.ts';
 import type { Decoder } from './decoder.ts';
-import { idOf, type OpenHistory, type ProduceAttempt } from './history.ts';
+import { idOf, JOINS, type OpenHistory, type ProduceAttempt } from './history.ts';
 import { noteResponse } from './responses.ts';
 
-const JOINS: ReadonlySet<string> = new Set(['JoinGroup', 'ConsumerGroupHeartbeat', 'StreamsGroupHeartbeat']);
 /** The requests that faults aim at. */
 const COUNTED: ReadonlySet<string> = new Set([
   ...['Produce', 'Fetch', 'ShareFetch', 'ListOffsets', 'OffsetFetch', ...JOINS],
@@ -141,10 +140,10 @@ export class Recorder implements Check {
     return this.#allReach(topicNames, (place) => this.#account.fetches.positions(place).map(({ offset }) => offset));
   }
 
-  /** Whether clients have fetched from some partitions of a topic, but not yet from all. */
-  get hasUnfetchedPartition(): boolean {
+  /** Whether clients have fetched from some partitions of one of these topics, but not yet from all. */
+  hasUnfetchedPartition(topicNames: readonly string[]): boolean {
     const { fetches } = this.#account;
-    const names = new Set(fetches.topics().map(({ name }) => name));
+    const names = new Set(fetches.topics().map(({ name }) => name)).intersection(new Set(topicNames));
     return this.#places().some((place) => names.has(place.topic.name) && fetches.firstOffsetOf(place) === undefined);
   }
 

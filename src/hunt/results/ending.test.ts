@@ -2,13 +2,15 @@ import { expect, test } from '@jest/globals';
 import { historyOf, baselineWith, faultsOf, runOf } from '../../../test/support/hunted-runs.ts';
 import type { Commit } from '../../observing/index.ts';
 import { areResultsDue, endingOf, type RunState, type AppState } from './ending.ts';
-import type { History, FetchedRange } from '../history/history.ts';
+import type { Caller, History, FetchedRange } from '../history/history.ts';
 
 const ALL = historyOf(['a', 'b', 'c']);
 const SOME = historyOf(['a']);
 const NONE = historyOf([]);
 const UNCOMMITTED = { hasCommitted: false, canCommit: true };
 const SILENT = { hasFetched: false, hasCommitted: false };
+const MEMBER = runOf(ALL, { application: { ...runOf(ALL).application, callers: [{ api: 'JoinGroup' } as Caller] } });
+const IN_GROUP = { history: SOME, baseline: { ...baselineWith(ALL), second: MEMBER } };
 const OUTAGE = { name: '', faults: faultsOf({ dependency: 'DB', call: 1, fail: 'refuse', for: '40 s' }) };
 const BAD_RECORD = { name: 'a bad record', faults: faultsOf({ topic: 'orders', badRecord: 2 }) };
 
@@ -139,14 +141,15 @@ test.each<Case>([
     { hasCommitted: false },
     'stuck at 70',
   ],
-  ['whose instance has left its group', { history: SOME }, { ...SILENT, memberMs: 3_000 }, 'stuck at 23'],
+  ['whose instance has left its group', IN_GROUP, { ...SILENT, memberMs: 3_000 }, 'stuck at 23'],
   [
     'whose instance has left its group in a long outage',
-    { history: SOME, plan: OUTAGE },
+    { ...IN_GROUP, plan: OUTAGE },
     { ...SILENT, memberMs: 0 },
     'stuck at 40',
   ],
-  ['whose instance has not joined its group yet', { history: SOME }, SILENT, 'stuck at 70'],
+  ['in which only a test has left its group', { history: SOME }, { ...SILENT, memberMs: 0 }, 'stuck at 70'],
+  ['whose instance has not joined its group yet', IN_GROUP, SILENT, 'stuck at 70'],
   ['that lacks results in an open transaction', { history: SOME }, { hasOpenTransaction: true }, 'stuck at 70'],
   ['whose command waits for lost results', { history: SOME, hasSent: false }, {}, 'waiting at 20'],
   ['during a deployment', {}, { isDeploying: true }, 'out of time at 300'],

@@ -1,7 +1,7 @@
 /** Decides when a run is over. The same rule holds in the search and in its replays. */
 import { haveSameItems } from '../history/columns.ts';
 import { differences, isRight } from './comparing.ts';
-import { RESULTS, type Application, type History } from '../history/history.ts';
+import { JOINS, RESULTS, type Application, type History } from '../history/history.ts';
 import type { HuntFlags } from './options.ts';
 import { QUIET } from '../service/pauses.ts';
 import type { Baseline, Ending, Plan } from './run.ts';
@@ -101,8 +101,9 @@ function stuckMs(state: RunState, baseline: Baseline): number {
  */
 function hasLeftGroup(state: RunState, baseline: Baseline): boolean {
   const { nowMs, plan, hasSent, app } = state;
-  // Some applications close their consumer between two batches.
-  if (!hasSent || app === undefined || !baseline.second.application.hasFetched) return false;
+  const { hasFetched, callers } = baseline.second.application;
+  // Some applications close their consumer between two batches. In others, only the test has a group.
+  if (!hasSent || app === undefined || !hasFetched || !callers.some(({ api }) => JOINS.has(api))) return false;
   // The pauses of a client between its attempts to connect can grow as long as an outage.
   const outagesMs = plan.faults.map(({ durationMs = 0 }) => durationMs);
   const waitMs = Math.max(lateMs(state, baseline), QUIET.unsure, ...outagesMs);

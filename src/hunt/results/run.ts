@@ -55,6 +55,8 @@ export interface Run extends Observed {
   readonly findings: readonly Finding[];
   /** Whether a client has sent any request. */
   readonly hasClient: boolean;
+  /** Whether the application has fetched only some partitions of a topic of `--input`. */
+  readonly skipsPartition: boolean;
   /** Why `--results` has failed. */
   readonly resultsFailure: string | undefined;
   /** The stable names of the compacted topics. */

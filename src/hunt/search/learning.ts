@@ -18,7 +18,7 @@ import { found, inconclusive, type Result } from '../report/result.ts';
 import type { Baseline, Plan, Run } from '../results/run.ts';
 import { describeProblem } from '../report/finding.ts';
 import { amountsIn } from '../results/standstill.ts';
-import { hasGotAllInput, hasSeveralPartitions, mayVary } from '../results/totals.ts';
+import { hasSeveralPartitions, mayVary } from '../results/totals.ts';
 import { FIRST_START_MS, runTrial, Trial } from './trial.ts';
 import { findingIn, judge } from '../results/verdict.ts';
 import { evidenceOf } from '../results/wording.ts';
@@ -31,6 +31,9 @@ const CALM: Plan = { name: 'calm', faults: [] };
 
 const isSpread = ({ input, history, application }: Run, { config }: HuntOptions): boolean =>
   input.length > 0 && config?.get(PARTITIONS) !== '1' && hasSeveralPartitions(history, application);
+
+const skipsInput = (run: Run, { config }: HuntOptions): boolean =>
+  run.skipsPartition && config?.get(PARTITIONS) !== '1';
 
 /** Most clients commit when they close. Then the timer of their commits is probably longer than the run has waited. */
 function commitsOnlyAtStop({ input, history, startMs, durationMs }: Run): boolean {
@@ -55,8 +58,7 @@ export async function learn(session: Session): Promise<Baseline | Result | { nee
     });
   if ('outcome' in first) return first;
   const { history, application } = first;
-  if (isSpread(first, options) && !hasGotAllInput(history, application))
-    return { needsOnePartition: 'the application does not read all partitions' };
+  if (skipsInput(first, options)) return { needsOnePartition: 'the application does not read all partitions' };
   const amounts = amountsIn(history, application);
   const hasOwnWords = mayVary(history, application);
   let reordered: Run | undefined;
@@ -136,6 +138,7 @@ async function calmRun({ options, endMs, say }: Session, label: string, plan: Pl
     if (plan.first === undefined) say(`${OWN_BROKERS}. ${OWN_BROKERS_ADVICE}`);
   };
   const run = await watchOwnBrokers((variables) => trial.run(variables), onOwnBrokers).finally(() => hint.cancel());
+  if (plan.first === undefined && skipsInput(run, options)) return run;
   const [failure, ...advice] = calmFailureOf(run, options, hasOwnBrokers) ?? [];
   if (failure !== undefined && isSpread(run, options))
     advice.push(`The input is in several partitions. If the application needs one, add --config ${PARTITIONS}=1.`);

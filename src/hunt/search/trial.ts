@@ -27,7 +27,7 @@ export const FIRST_START_MS = 20_000;
 const now = (): number => systemClock.elapsed();
 
 /** What is known when the programs still run. */
-type Watched = Pick<Run, 'startMs' | 'durationMs' | 'hasClient' | 'application'>;
+type Watched = Pick<Run, 'startMs' | 'durationMs' | 'hasClient' | 'skipsPartition' | 'application'>;
 
 export const runTrial = (...settings: ConstructorParameters<typeof Trial>): Promise<Run> =>
   new Trial(...settings).run();
@@ -134,14 +134,16 @@ export class Trial {
   /** Starts the application, and then the command and the input. Resolves when the run is over. */
   async #watch(site: Site, input: Input): Promise<Watched> {
     const app = this.#app?.service;
+    const topics = input.map(([topic]) => topic);
     const startMs = now();
-    const readyMs = app && (await this.#startApplication(site, app, input.length > 0));
+    const readyMs = app && (await this.#startApplication(site, app, topics));
     const printedMs = (app?.latest.printedMs ?? now()) - startMs;
     if (input.length > 0 && readyMs === undefined) this.#ending ??= 'never fetched';
     if (!this.#isOver()) await this.#work(site, input);
     return {
       startMs,
       durationMs: now() - startMs,
+      skipsPartition: site.recorder.hasUnfetchedPartition(topics),
       hasClient: site.kit.traffic.recorder.hasRecorded,
       application: { ...this.#observedApplication(site), readyMs, printedMs, hasExited: app?.latest.exitCode === 0 },
     };
@@ -215,10 +217,10 @@ export class Trial {
   }
 
   /** Waits for its first fetch, because a consumer that begins at the end would miss the first records of the command. */
-  async #startApplication({ kit, recorder }: Site, app: Service, hasInput: boolean): Promise<number | undefined> {
+  async #startApplication({ kit, recorder }: Site, app: Service, topics: string[]): Promise<number | undefined> {
     const startMs = now();
     app.start();
-    const mustFetch = hasInput || this.#baseline?.second.application.readyMs !== undefined;
+    const mustFetch = topics.length > 0 || this.#baseline?.second.application.readyMs !== undefined;
     const limitMs = mustFetch ? QUIET.stuck : (this.#baseline?.startWaitMs ?? this.#plan.startWaitMs ?? FIRST_START_MS);
     const { callers, joining } = this.#history;
     const isRunning = (): boolean => app.latest.exitCode !== 0 || this.#app?.replacesEachExit === true;
@@ -227,7 +229,7 @@ export class Trial {
       if ([...callers.values()].some(({ api }) => api === 'Fetch' || api === 'ShareFetch')) {
         const untilMs = now() + QUIET.calm;
         await sleep(systemClock, OTHER_FETCHES_MS);
-        while (hasInput && recorder.hasUnfetchedPartition && now() < untilMs) await sleep(systemClock, TICK_MS);
+        while (recorder.hasUnfetchedPartition(topics) && now() < untilMs) await sleep(systemClock, TICK_MS);
         return now() - startMs;
       }
       if (now() >= this.#untilMs()) this.#ending = 'out of time';
