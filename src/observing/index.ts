@@ -28,7 +28,7 @@ export type { ObservedBrokers } from './traffic/observed-brokers.ts';
 export type { Account } from './traffic/account.ts';
 export { offsetsOf, type Delivery } from './traffic/fetches.ts';
 export type { Member } from './traffic/group-members.ts';
-export { LATEST, type Commit, type StartAtEnd } from './traffic/group-offsets.ts';
+export type { Commit, StartAtEnd } from './traffic/group-offsets.ts';
 export type { Outcome } from './traffic/outcome.ts';
 export { diagnose } from './on-demand.ts';
 export { Counts, readCounts } from './usage/counts.ts';
