@@ -14,7 +14,11 @@ const modules = [...new Set(paths.map(moduleOf))];
 
 test.each([
   { page: 'docs/design/architecture.md', what: 'module', names: modules },
-  { page: 'docs/reference/metrics.md', what: 'metric', names: source.match(/(?<=')ottla_[a-z_]+(?=')/g) ?? [] },
+  {
+    page: 'docs/reference/metrics.md',
+    what: 'metric',
+    names: source.match(/(?<=(?<!_OPTION = )')ottla_[a-z_]+(?=')/g) ?? [],
+  },
   {
     page: 'docs/operating/configuration.md',
     what: 'config and logger of Ottla',
