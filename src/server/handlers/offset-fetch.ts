@@ -102,6 +102,7 @@ async function fetchGroup(
     context,
   );
   if (typeof answer === 'number') return { groupId, errorCode: errorForConsumer(answer), topics: [] };
+  if ((answer.errorCode ?? ErrorCode.NONE) !== ErrorCode.NONE) return { ...answer, groupId };
   const found = byId
     ? answer.topics.flatMap((topic) => {
         const topicId = existing.byName(topic.name ?? '')?.id;

@@ -221,7 +221,10 @@ const offsetFetchGuard = ({ image }: Services): Guard =>
         entryErrors(OffsetFetch, rights.version, { topics: hidden }, TOPIC_AUTHORIZATION_FAILED).topics ?? [];
       return {
         request: { ...request, topics: visible },
-        complete: (reply) => ({ ...reply, topics: [...(reply.topics ?? []), ...refused] }),
+        complete: (reply) =>
+          (reply.errorCode ?? ErrorCode.NONE) === ErrorCode.NONE
+            ? { ...reply, topics: [...(reply.topics ?? []), ...refused] }
+            : reply,
       };
     }
     const byId = rights.version >= FIRST_FETCHING_BY_ID;
