@@ -7,7 +7,7 @@ test('a member with a stale epoch gets only the error of its group, also if it a
   const wire = await client(await broker());
   const topicId = await createTopic(wire, 'orders');
   await deleteTopic(wire, 'orders');
-  await findCoordinator(wire, 'billing');
+  await findCoordinator(wire, 'group', 'billing');
   const member = { groupId: 'billing', memberId: 'first' };
   const { memberEpoch } = await wire.request(ConsumerGroupHeartbeat, 1, {
     ...member,
