@@ -19,7 +19,8 @@ test('a new strict broker denies a group and a transactional id before it says t
     producer.connect().then(() => producer.transaction()),
   ]);
   await Promise.all([admin.disconnect(), producer.disconnect()]);
-  const codes = (await broker.requests())
+  const codes = broker
+    .requests()
     .filter(({ api, clientId }) => api === 'FindCoordinator' && clientId === 'kafkajs')
     .map(({ answer }) => (answer as { errorCode: number }).errorCode);
   expect(new Set(codes)).toEqual(new Set([30, 53]));

@@ -229,7 +229,7 @@ async function inheritedConfigs(client: Client, topics: readonly TopicDescriptio
   const inherited = new Map(
     [...valuesOf(entries)].flatMap(([name, value]) => {
       const synonym = removedTopicConfigs.has(name) ? `log.${name}` : topicSynonyms[name as TopicConfigName];
-      return synonym === undefined ? [] : [[synonym as string, value] as const];
+      return synonym === undefined ? [] : [[synonym, value] as const];
     }),
   );
   // A topic shows these in milliseconds, also if they are the default in hours.
