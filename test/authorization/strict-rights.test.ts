@@ -19,9 +19,9 @@ test('a new strict broker denies a group and a transactional id before it says t
     producer.connect().then(() => producer.transaction()),
   ]);
   await Promise.all([admin.disconnect(), producer.disconnect()]);
-  const codes = broker
+  const errors = broker
     .requests()
     .filter(({ api, clientId }) => api === 'FindCoordinator' && clientId === 'kafkajs')
-    .map(({ answer }) => (answer as { errorCode: number }).errorCode);
-  expect(new Set(codes)).toEqual(new Set([30, 53]));
+    .map(({ answer }) => (answer as { errorMessage: string }).errorMessage);
+  expect(new Set(errors)).toEqual(new Set(['Group authorization failed.', 'Transactional Id authorization failed.']));
 });

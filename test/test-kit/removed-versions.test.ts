@@ -113,6 +113,16 @@ describe('a broker that imitates Kafka 3', () => {
   });
 
   test.each([
+    ['2.8', 'topic', ErrorCode.INVALID_TIMESTAMP],
+    ['3.9', 'broker', ErrorCode.NONE],
+  ] as const)('as %s, prefers the limit for timestamps of the %s', async (as, _, errorCode) => {
+    const wire = await client(await broker({ as, config: { [`log.${DIFFERENCE}`]: '86400000' } }));
+    await create(wire, 0, DIFFERENCE, '600000');
+    const late = await produceIn(wire, 2, 'timed', legacyBytes(1, messages(['tea'], nowMs - 700_000)));
+    expect(late?.errorCode).toBe(errorCode);
+  });
+
+  test.each([
     ['the topic', {}, { 'segment.bytes': '200' }],
     ['the broker', { 'log.segment.bytes': '200' }, {}],
   ])('obeys and describes a segment size below 1 MiB that %s sets', async (_, config, ofTopic) => {

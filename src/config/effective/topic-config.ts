@@ -16,16 +16,23 @@ export function topicConfig(broker: BrokerConfig, own: Properties): TopicConfig 
     const synonym = topicSynonyms[definition.name as TopicConfigName];
     values.set(definition.name, resourceValue(definition, own, broker, synonym));
   }
-  const difference = imitatesBeforeKafka4(broker)
-    ? (own.get(TIMESTAMP_DIFFERENCE) ?? broker.layers.at(-1)?.properties.get(`log.${TIMESTAMP_DIFFERENCE}`))
-    : undefined;
-  // As in Kafka 3.6, it stands for each limit that has its default (LogConfig.getMessageTimestampBeforeMaxMs).
-  for (const name of difference === undefined
-    ? []
-    : ['message.timestamp.before.max.ms', 'message.timestamp.after.max.ms'])
-    if (Number(values.get(name)) >= 2 ** 63) values.set(name, Number(difference));
+  // As in Kafka 3.6, a difference stands for each limit that has its default (LogConfig.getMessageTimestampBeforeMaxMs).
+  for (const difference of imitatesBeforeKafka4(broker) ? timestampDifferences(broker, own) : [])
+    for (const name of TIMESTAMP_LIMITS) if (Number(values.get(name)) >= 2 ** 63) values.set(name, Number(difference));
   // `topicConfigs` defines both the parser and the type of each name.
   return { get: (name) => values.get(name) as TopicConfigValues[typeof name] };
+}
+
+const TIMESTAMP_LIMITS = ['message.timestamp.before.max.ms', 'message.timestamp.after.max.ms'] as const;
+
+/** In the order in which they apply. Since Kafka 3.6 the broker's value comes first, because it is the default of both limits. */
+function timestampDifferences(broker: BrokerConfig, own: Properties): string[] {
+  const topicValue = own.get(TIMESTAMP_DIFFERENCE);
+  const brokerValue = broker.layers.at(-1)?.properties.get(`log.${TIMESTAMP_DIFFERENCE}`);
+  const values = isOfLaterRelease(TIMESTAMP_LIMITS[0], broker)
+    ? [topicValue ?? brokerValue]
+    : [brokerValue, topicValue];
+  return values.filter((value) => value !== undefined);
 }
 
 /** Whether the imitated release does not have this topic config yet. */

@@ -162,27 +162,32 @@ export function withOperations<
     : { ...group, authorizedOperations: rights.operationsOn('Group', groupId) };
 }
 
-/** By type of coordinator: the required operation, its resource, and the error if it is denied. */
-const COORDINATORS: readonly (readonly [AclOperation, 'Group' | 'TransactionalId' | 'Cluster', number])[] = [
-  ['Describe', 'Group', GROUP_AUTHORIZATION_FAILED],
-  ['Describe', 'TransactionalId', ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED],
-  ['ClusterAction', 'Cluster', ErrorCode.CLUSTER_AUTHORIZATION_FAILED],
+/** By type of coordinator: the required operation, its resource, and the error with its message if it is denied. */
+const COORDINATORS: readonly (readonly [AclOperation, 'Group' | 'TransactionalId' | 'Cluster', number, string])[] = [
+  ['Describe', 'Group', GROUP_AUTHORIZATION_FAILED, 'Group authorization failed.'],
+  [
+    'Describe',
+    'TransactionalId',
+    ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+    'Transactional Id authorization failed.',
+  ],
+  ['ClusterAction', 'Cluster', ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'Cluster authorization failed.'],
 ];
 const FIRST_FINDING_SEVERAL = 4;
 
 const findCoordinatorGuard = guard(FindCoordinator, (request, rights) => {
   const needed = COORDINATORS[request.keyType];
   if (needed === undefined) return { request };
-  const [operation, resource, errorCode] = needed;
+  const [operation, resource, errorCode, errorMessage] = needed;
   const isAllowed = (key: string): boolean =>
     resource === 'Cluster' ? rights.allowsOnCluster(operation) : rights.allows(operation, resource, key);
-  const refused = { errorCode, errorMessage: '' };
   if (rights.version < FIRST_FINDING_SEVERAL)
     return isAllowed(request.key)
       ? { request }
-      : { reply: errorResponse(FindCoordinator, rights.version, request, refused) };
+      : { reply: errorResponse(FindCoordinator, rights.version, request, { errorCode, errorMessage }) };
   const [coordinatorKeys, denied] = divide(request.coordinatorKeys, isAllowed);
   if (denied.length === 0) return { request };
+  const refused = { errorCode, errorMessage: '' };
   return {
     request: { ...request, coordinatorKeys },
     complete: (reply) => ({
