@@ -5,7 +5,7 @@ import { inspect } from 'node:util';
 import { expect, test } from '@jest/globals';
 import { Kafka, logLevel, type SASLOptions } from 'kafkajs';
 import { Secret } from '../../src/base/index.ts';
-import { withHiddenSecrets } from '../../src/start/settings/index.ts';
+import { withHiddenArguments, withHiddenSecrets } from '../../src/start/settings/index.ts';
 import { TestProject } from '../support/project.ts';
 
 type Variables = Record<string, string>;
@@ -122,4 +122,10 @@ test('a secret prints masked, and so does each spelling of a flag that has one',
   const line =
     '-c num.partitions=2 ssl.key.password=S --config=a.b=S -cssl.key.password=S --control-token S --control-token=S --console-connect http://a:S@b --as 3.9';
   expect(withHiddenSecrets(line.split(' ')).join(' ')).toBe(line.replace(/http:\S+|S/g, '[hidden]'));
+});
+
+test("a report hides the secrets among the words of the user's command", () => {
+  const line =
+    'mvn -Dsasl.password=S --password=S --api-token S --config=sasl.jaas.config=S -Dtest=PasswordTest --verbose secrets.py';
+  expect(withHiddenArguments(line.split(' ')).join(' ')).toBe(line.replaceAll('S', '[hidden]'));
 });

@@ -57,7 +57,7 @@ export function matrixOfRun(command: Command, { options, matrix: ofFiles = new M
   for (const axis of options.mode === 'compose' ? ['brokers', 'sign-in'] : [])
     if (matrix.has(axis))
       command.error(`error: ${axis} is no axis with a compose file, which has its own brokers and listeners`);
-  if (flags.secure !== undefined && matrix.get('sign-in')?.includes('none') === true)
-    command.error('error: --secure cannot be used with the sign-in none');
+  for (const name of matrix.get('sign-in')?.includes('none') === true ? (['secure', 'user'] as const) : [])
+    if (flags[name] !== undefined) command.error(`error: --${name} cannot be used with the sign-in none`);
   return matrix;
 }

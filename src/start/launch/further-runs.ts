@@ -2,7 +2,7 @@
 import { constants } from 'node:os';
 import { shellWord } from '../../base/index.ts';
 import { UserCommand } from '../process/index.ts';
-import { withHiddenSecrets } from '../settings/index.ts';
+import { withHiddenArguments, withHiddenSecrets } from '../settings/index.ts';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
 
@@ -40,6 +40,6 @@ export class FurtherRuns {
     const program = /\bottla\b/.test(process.env['npm_lifecycle_script'] ?? '')
       ? ['npx', '--no-install', 'ottla']
       : ['ottla'];
-    return [...program, ...kept, ...added, '--', ...this.#words].map(shellWord).join(' ');
+    return [...program, ...kept, ...added, '--', ...withHiddenArguments(this.#words)].map(shellWord).join(' ');
   }
 }

@@ -79,4 +79,4 @@ export {
 export { BROKER_FILE, readBrokerFile, SECURE_LISTENERS } from './broker-file.ts';
 export { ORIGINS } from './cluster-settings.ts';
 export type { Origin } from './start-options.ts';
-export { flagValue, typedConfigValue, withHiddenSecrets } from './secret-flags.ts';
+export { flagValue, typedConfigValue, withHiddenArguments, withHiddenSecrets } from './secret-flags.ts';

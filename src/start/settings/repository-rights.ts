@@ -37,8 +37,9 @@ function problemOf({ origin: { repository }, kind, name, value }: RepositorySett
   if (effect !== 'file' || (kind === 'config' && /^\s*((https?|data):|$)/i.test(value))) return undefined;
   const isUrl = kind === 'config' && URL.parse(value)?.protocol === 'file:';
   const path = isUrl ? (URL.parse(value)?.host === '' ? fileURLToPath(value) : '/') : value.trim();
-  if (!repository.contains(path) || realPath(resolve(path)) === repository.root)
-    return `${name} must be inside the repository ${repository.root}`;
+  if (!repository.contains(path)) return `${name} must be inside the repository ${repository.root}`;
+  if (realPath(resolve(path)) === repository.root)
+    return `${name} must be inside the repository, and not its root folder`;
   // A broker would read or truncate the target of a link in the place of a log.
   const link = kind === 'folder' ? linkIn(path) : undefined;
   return link && `${name} has the symbolic link ${link}`;

@@ -22,3 +22,16 @@ export function withHiddenSecrets(words: readonly string[]): string[] {
       : `${start}${name}=${typedConfigValue(name.trim(), text).toString()}`;
   });
 }
+
+const SECRET_NAME = /pass(word|wd|phrase)|secret|token|jaas|credential/i;
+
+/** For the words of another program, whose flags are unknown: hides the value of `NAME=VALUE` and `--NAME VALUE` by its name. */
+export const withHiddenArguments = (words: readonly string[]): string[] =>
+  words.map((word, at) => {
+    const flag = /^--[\w.-]+$/.exec(words[at - 1] ?? '')?.[0] ?? '';
+    const hidden = (value: string): string => new Secret(value).toString();
+    if (SECRET_NAME.test(flag) && !word.startsWith('-')) return hidden(word);
+    const name = word.matchAll(/(?<![\w.-])[\w.-]+=/g).find(([text]) => SECRET_NAME.test(text));
+    const end = name && name.index + name[0].length;
+    return end === undefined ? word : word.slice(0, end) + hidden(word.slice(end));
+  });

@@ -1,6 +1,6 @@
 /** The project's file is read without a flag, so the files that it leads to must be in its repository. */
-import { diskFileSystem, Repository } from '../../../base/index.ts';
-import { dirname, join } from 'node:path';
+import { diskFileSystem, realPath, Repository } from '../../../base/index.ts';
+import { dirname, join, resolve } from 'node:path';
 import type { SchemaSearch } from '../../../schemas/registry/index.ts';
 
 export const repositoryOf = (file: string): Repository =>
@@ -9,8 +9,10 @@ export const repositoryOf = (file: string): Repository =>
 /** Returns the path, or throws. @param repository undefined for a file that the user has named */
 export function insideOf(repository: Repository | undefined, path: string): string {
   if (repository?.contains(path) !== false) return path;
+  const target = realPath(resolve(path));
+  const subject = target === resolve(path) ? path : `${path} leads to ${target}, which`;
   throw new Error(
-    `${path} is outside the repository ${repository.root}. Copy it there, or allow it by naming ottla.yaml with --contents`,
+    `${subject} is outside the repository ${repository.root}. Copy it there, or allow it by naming ottla.yaml with --contents`,
   );
 }
 
