@@ -2,7 +2,14 @@ import { Command, Option } from 'commander';
 import { formatAddress } from '../../adapters/http/index.ts';
 import { sendLine } from '../../adapters/network/index.ts';
 import { printable, systemClock } from '../../base/index.ts';
-import { clientReports, clientScreen, type ClientReport, type WatchedClients } from '../../operations/admin/index.ts';
+import {
+  applicationClients,
+  clientReports,
+  clientScreen,
+  hasName,
+  type ClientReport,
+  type WatchedClients,
+} from '../../operations/admin/index.ts';
 import {
   listFindings,
   LONG_RUNNING_NOTE,
@@ -17,7 +24,7 @@ import { allowOption, checkKinds } from '../start/finding-options.ts';
 
 const EXIT_FAILED = 1;
 const ANSWER_MS = 30_000;
-const NO_CLIENTS = 'No application has connected since the broker has started.';
+const NO_CLIENTS = 'No application has connected since the broker has started. `ottla status` shows its address.';
 
 interface ControlApi {
   readonly url: string;
@@ -42,14 +49,9 @@ interface Answer {
 export function explainCommand(): Command {
   const clients = new Command('clients')
     .description('show what each client writes and reads, what it was refused, and what it waits for')
+    .argument('[name]', 'show only the clients whose id, topic or group contains this text')
     .option('--json', 'print all clients as JSON')
-    .allowExcessArguments()
-    .action((_, command: Command) => {
-      // As the default, it also gets the words of a misspelt command.
-      const [word] = command.args;
-      if (word !== undefined) explain.error(`error: unknown command '${word}'; use clients, group or findings`);
-      return print(command, { operation: 'explain' });
-    });
+    .action((name: string | undefined, _, command: Command) => print(command, { operation: 'explain' }, name));
   const group = new Command('group')
     .description('show why a consumer group rebalanced, how long it took, and which member was last')
     .argument('<name>', 'the group id')
@@ -62,7 +64,7 @@ export function explainCommand(): Command {
       await checkKinds(command, allow);
       await print(command, { operation: 'findings', allow });
     });
-  const explain: Command = new Command('explain').description(
+  const explain = new Command('explain').description(
     "explain what happened in the project's broker, or in one with --control",
   );
   for (const command of [clients, group, findings])
@@ -117,8 +119,7 @@ async function askDetached({ port, token }: DiagnosisEndpoint, question: Questio
     printError(new Error('a broker does not answer, so what it has seen is missing; see `ottla status`'));
     process.exitCode = EXIT_FAILED;
   }
-  const clients = clientReports(brokers?.filter((each) => each !== null) ?? []);
-  return { text: clientScreen(clients, systemClock.now()), clients };
+  return { text: '', clients: clientReports(brokers?.filter((each) => each !== null) ?? []) };
 }
 
 async function askControl({ url, token }: ControlApi, { operation, ...parameters }: Question): Promise<Answer> {
@@ -140,10 +141,21 @@ async function askControl({ url, token }: ControlApi, { operation, ...parameters
   }
 }
 
-async function print(command: Command, question: Question): Promise<void> {
+/** Keeps the clients of applications that have the name, and describes those. */
+function withClientsNamed(answer: Answer, name: string | undefined): Answer {
+  if (answer.clients === undefined) return answer;
+  const clients = applicationClients(answer.clients).filter((client) => hasName(client, name ?? ''));
+  // As the default command, `clients` also gets a misspelt command as its name.
+  if (name !== undefined && clients.length === 0)
+    throw new Error(`no client has '${name}' in its id, topics or groups; the other commands are group and findings`);
+  return { text: clientScreen(clients, systemClock.now()), clients };
+}
+
+async function print(command: Command, question: Question, name?: string): Promise<void> {
   try {
     const api = await controlApi(command);
-    const { text, clients, findings } = await ('port' in api ? askDetached(api, question) : askControl(api, question));
+    const answer = await ('port' in api ? askDetached(api, question) : askControl(api, question));
+    const { text, clients, findings } = withClientsNamed(answer, name);
     const json = command.opts()['json'] === true && printable(JSON.stringify(clients ?? findings));
     process.stdout.write(`${json || text || NO_CLIENTS}\n`);
     if (findings !== undefined && 'port' in api) process.stderr.write(`${LONG_RUNNING_NOTE}\n`);

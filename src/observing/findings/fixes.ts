@@ -36,6 +36,7 @@ export const FIXES = {
   },
   size: { other: 'Send smaller records or batches, or raise max.message.bytes of the topic.' },
   record: { other: 'Correct the record, or the config of the topic that refuses it.' },
+  timestamp: { other: 'Correct the timestamp of the record, or the limits of the topic for timestamps.' },
   missingTopic: { other: 'Correct the name of the topic, or create it.' },
   producerConfig: { other: 'Correct the config of the producer.' },
   acl: { other: 'Give the user the missing right with `ottla acls create`, or delete the ACL that denies it.' },

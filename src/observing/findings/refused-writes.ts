@@ -18,7 +18,7 @@ const FINAL: ReadonlyMap<number, Fix> = new Map<number, Fix>([
   [ErrorCode.MESSAGE_TOO_LARGE, FIXES.size],
   [ErrorCode.RECORD_LIST_TOO_LARGE, FIXES.size],
   [ErrorCode.INVALID_RECORD, FIXES.record],
-  [ErrorCode.INVALID_TIMESTAMP, FIXES.record],
+  [ErrorCode.INVALID_TIMESTAMP, FIXES.timestamp],
   [ErrorCode.INVALID_TOPIC_EXCEPTION, FIXES.missingTopic],
   [ErrorCode.INVALID_REQUIRED_ACKS, FIXES.producerConfig],
   [ErrorCode.INVALID_TRANSACTION_TIMEOUT, FIXES.producerConfig],

@@ -74,5 +74,5 @@ export {
   type ProducerInPartition,
 } from './transactions/hanging-transactions.ts';
 export type * from './clients/client-facts.ts';
-export { clientReports, type ClientReport } from './clients/client-reports.ts';
-export { clientScreen, factLines } from './clients/client-screen.ts';
+export { clientReports, hasName, type ClientReport } from './clients/client-reports.ts';
+export { applicationClients, clientScreen, factLines } from './clients/client-screen.ts';

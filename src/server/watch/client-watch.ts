@@ -7,6 +7,7 @@ import type { AnsweredApi, ConnectionContext } from '../connections/connection-c
 import { errorCounter } from '../error-counts.ts';
 import { replicaIdOf } from '../fetch/fetch-sessions.ts';
 import type { RequestContext } from '../route.ts';
+import { GroupWaits, MEMBER_REQUESTS, type MemberRequest } from './group-waits.ts';
 import { Memberships } from './memberships.ts';
 import type { MemoryBudget, RecentMap } from './memory-budget.ts';
 import { Reads, type Readings } from './reads.ts';
@@ -47,6 +48,7 @@ export class ClientWatch {
   readonly #writes: RecentMap<Owned<Write>>;
   readonly #reads: Reads;
   readonly #memberships: Memberships;
+  readonly #groupWaits: GroupWaits;
   readonly #refusals: Refusals;
   readonly #counters = new Map<AnsweredApi['response'], ReturnType<typeof errorCounter>>();
   readonly #errors = new Map<number, number>();
@@ -59,6 +61,7 @@ export class ClientWatch {
     this.#writes = budget.map(({ fact }) => fact);
     this.#reads = new Reads(budget, () => this.broker);
     this.#memberships = new Memberships(budget, () => this.broker);
+    this.#groupWaits = new GroupWaits(budget, () => this.broker);
     this.#refusals = new Refusals(budget, (client, { api = '', topic }) => {
       if (api === 'Produce') return this.#writes.get(client + topic)?.fact.lastMs ?? 0;
       return this.#clients.get(client)?.successes.get(api) ?? 0;
@@ -76,6 +79,10 @@ export class ClientWatch {
     const { client } = state;
     client.lastApi = api;
     client.lastMs = this.broker.clock.now();
+    if (MEMBER_REQUESTS.has(api)) {
+      const sender = { client: client.key, clientId: client.clientId, connection: connection.id };
+      this.#groupWaits.requested(sender, api, request as MemberRequest);
+    }
     if (api === 'ListOffsets') this.#reads.listsOffsets(client.key, request as never);
     if (api === 'Fetch' && replicaIdOf(request as FetchRequest) < 0)
       this.#reads.fetches((state.readings ??= new Map()), request as FetchRequest, client.lastMs);
@@ -98,6 +105,10 @@ export class ClientWatch {
     const isRefused = reply === undefined ? notes.some(({ errorCode }) => errorCode) : this.#errors.size > 0;
     if (api === 'Produce') this.#written(client.key, request as ProduceRequest, notes, nowMs);
     else if (api === 'Fetch' && readings && reply) this.#reads.fetched(readings, reply as never);
+    else if (MEMBER_REQUESTS.has(api)) {
+      const givenId = isRefused ? undefined : ((reply as Partial<MemberRequest> | undefined)?.memberId ?? '');
+      this.#groupWaits.replied(connection.id, request as MemberRequest, givenId);
+    }
     if (!isRefused) {
       client.successes.set(api, nowMs);
       if (reply !== undefined) this.#memberships.replied(client.key, api, request as never, reply as never);
@@ -124,6 +135,7 @@ export class ClientWatch {
 
   groupChanged(event: GroupEvent): void {
     this.#memberships.changed(event);
+    this.#groupWaits.changed(event);
   }
 
   /** All connected clients, and the latest others. Among these, those with a refusal come first. */
@@ -138,6 +150,7 @@ export class ClientWatch {
     const readsOf = byClient([...openReads, ...this.#reads.listClosed()]);
     const offsetsOf = byClient(this.#memberships.listOffsets());
     const membersOf = byClient(this.#memberships.listMembers());
+    const groupWaitsOf = byClient(this.#groupWaits.list(new Set(this.#open.keys().map(({ id }) => id))));
     const refusalsOf = byClient(this.#refusals.list(this.broker.clock.now()));
     const gone = this.#clients.values().filter(({ key }) => !connections.has(key));
     const latest = gone.sort((one, other) => other.lastMs - one.lastMs);
@@ -150,6 +163,7 @@ export class ClientWatch {
       reads: readsOf(key),
       toldOffsets: offsetsOf(key),
       members: membersOf(key),
+      groupWaits: groupWaitsOf(key),
       refusals: refusalsOf(key),
     }));
   }

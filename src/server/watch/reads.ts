@@ -23,6 +23,7 @@ interface Reading {
   readonly readsCommitted: boolean;
   readonly positions: Map<number, Position>;
   hasGotRecords: boolean;
+  hasSkippedAborted: boolean;
 }
 
 /** The topics that one connection reads, by their ids. */
@@ -75,7 +76,10 @@ export class Reads {
   fetched(readings: Readings, { responses = [] }: Response): void {
     for (const named of responses) {
       const reading = readings.get(topicOf(this.#broker(), named)?.id ?? '');
-      if (reading?.hasGotRecords === false) reading.hasGotRecords = named.partitions?.some(hasRecords) === true;
+      if (reading?.hasGotRecords !== false) continue;
+      const { partitions = [] } = named;
+      reading.hasGotRecords = partitions.some(hasRecords);
+      reading.hasSkippedAborted ||= partitions.some(({ abortedTransactions }) => abortedTransactions?.length);
     }
   }
 
@@ -97,23 +101,28 @@ export class Reads {
   describe(client: string, readings: Readings, isOpen: boolean): Owned<Read>[] {
     const { replicas, clock } = this.#broker();
     this.#forgetDeleted(readings);
-    return [...readings.values()].map(({ topic: { name: topic }, readsCommitted, positions, hasGotRecords }) => {
-      const transactions: OpenTransaction[] = [];
-      const partitions = [...positions].flatMap(([partition, { firstOffset, offset, sinceMs }]) => {
-        const replica = replicas.replica(topic, partition);
-        if (typeof replica !== 'object') return [];
-        const { logStartOffset, lastStableOffset, highWatermark } = replica.log;
-        const known = this.#transactions.get(`${partition} ${topic}`);
-        const first = known?.offset === lastStableOffset ? known : undefined;
-        const isHeld = readsCommitted && offset >= lastStableOffset && offset < highWatermark;
-        if (isHeld && clock.now() - (first?.sinceMs ?? sinceMs) >= HELD_MS)
-          transactions.push({ partition, offset: lastStableOffset, transactionalId: first?.transactionalId });
-        const hasEarlierRecords = firstOffset > logStartOffset;
-        return { partition, firstOffset, hasEarlierRecords, isAtEnd: offset === highWatermark };
-      });
-      const hasAskedForEnd = this.#askedForEnd.get(client + topic) !== undefined;
-      return { client, fact: { topic, isOpen, hasGotRecords, hasAskedForEnd, partitions, transactions } };
-    });
+    return [...readings.values()].map(
+      ({ topic: { name: topic }, readsCommitted, positions, hasGotRecords, hasSkippedAborted }) => {
+        const transactions: OpenTransaction[] = [];
+        const partitions = [...positions].flatMap(([partition, { firstOffset, offset, sinceMs }]) => {
+          const replica = replicas.replica(topic, partition);
+          if (typeof replica !== 'object') return [];
+          const { logStartOffset, lastStableOffset, highWatermark } = replica.log;
+          const known = this.#transactions.get(`${partition} ${topic}`);
+          const first = known?.offset === lastStableOffset ? known : undefined;
+          const isHeld = readsCommitted && offset >= lastStableOffset && offset < highWatermark;
+          if (isHeld && clock.now() - (first?.sinceMs ?? sinceMs) >= HELD_MS)
+            transactions.push({ partition, offset: lastStableOffset, transactionalId: first?.transactionalId });
+          const hasEarlierRecords = firstOffset > logStartOffset;
+          return { partition, firstOffset, hasEarlierRecords, isAtEnd: offset === highWatermark };
+        });
+        const hasAskedForEnd = this.#askedForEnd.get(client + topic) !== undefined;
+        return {
+          client,
+          fact: { topic, isOpen, hasGotRecords, hasSkippedAborted, hasAskedForEnd, partitions, transactions },
+        };
+      },
+    );
   }
 
   #begin(readings: Readings, { name, id }: Topic, isolationLevel: number): Reading {
@@ -125,6 +134,7 @@ export class Reads {
       readsCommitted,
       positions: new Map(),
       hasGotRecords: false,
+      hasSkippedAborted: false,
     });
   }
 

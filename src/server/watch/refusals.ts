@@ -18,6 +18,7 @@ const ROUTINE: ReadonlySet<number> = new Set([
   ErrorCode.TOPIC_ALREADY_EXISTS,
   ErrorCode.GROUP_ID_NOT_FOUND,
   ErrorCode.UNKNOWN_TOPIC_ID,
+  ErrorCode.SECURITY_DISABLED,
 ]);
 
 /** Not retriable, but clients go on by themselves after a rebalance or a change of leaders. */

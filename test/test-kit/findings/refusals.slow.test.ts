@@ -88,3 +88,15 @@ test('what a client did with a deleted topic or group is forgotten', async () =>
   },
   120_000,
 );
+
+test('a refused timestamp and a refused record of one topic are two findings', async () => {
+  const config = { 'cleanup.policy': 'compact', 'message.timestamp.before.max.ms': '60000' };
+  const started = await broker({ topics: [{ name: 'prices', config }] });
+  const producer = await new Clients(started).producer();
+  for (const message of [{ value: 'no key' }, { key: 'tea', value: 'old', timestamp: '1' }])
+    await expect(producer.send({ topic: 'prices', messages: [message] })).rejects.toThrow();
+  expect((await started.findings()).map(({ message }) => message)).toEqual([
+    expect.stringContaining('INVALID_RECORD'),
+    expect.stringContaining('INVALID_TIMESTAMP'),
+  ]);
+});

@@ -44,6 +44,7 @@ export interface Read {
   readonly topic: string;
   readonly isOpen: boolean;
   readonly hasGotRecords: boolean;
+  readonly hasSkippedAborted: boolean;
   /** Whether the client has asked for the end of the topic, as `auto.offset.reset=latest` does. */
   readonly hasAskedForEnd: boolean;
   readonly partitions: readonly {
@@ -72,6 +73,12 @@ export interface Member {
   readonly surplus?: { readonly members: number; readonly topic: string; readonly partitions: number } | undefined;
 }
 
+/** Why a connected client gets nothing from its group, and for how long, ms. */
+export type GroupWait = { readonly group: string; readonly forMs: number } & (
+  | { readonly kind: 'rebalance' | 'out of the group' }
+  | { readonly kind: 'disconnected member'; readonly clientId: string; readonly sessionMs: number }
+);
+
 export interface ClientFacts extends ClientIdentity {
   readonly connections: number;
   readonly lastApi: string | null;
@@ -80,6 +87,7 @@ export interface ClientFacts extends ClientIdentity {
   readonly reads: readonly Read[];
   readonly toldOffsets: readonly ToldOffsets[];
   readonly members: readonly Member[];
+  readonly groupWaits: readonly GroupWait[];
   readonly refusals: readonly Refusal[];
 }
 

@@ -74,7 +74,8 @@ function Facts({ clients }: { readonly clients: readonly ClientRow[] }): JSX.Ele
           <strong>{client.clientId || 'no id'}</strong>
           {client.facts?.map(([label, text]) => (
             <div key={label + text}>
-              <span class={label === 'refused' || label === 'waits' ? 'error-name' : 'muted'}>{label}</span> {text}
+              <span class={['refused', 'unread', 'waits'].includes(label) ? 'error-name' : 'muted'}>{label}</span>{' '}
+              {text}
             </div>
           ))}
         </div>
