@@ -134,6 +134,15 @@ test('a flag leaves one cell of the file for a report, whose values precede thos
   expect(read('matrix.xml')).toContain('as=3.9 ottla.strict=false log.retention.ms=9223372036854775807');
 });
 
+test("a cell fails if only Ottla's own commands have connected", async () => {
+  const words = JSON.stringify([COMMAND, 'topics', 'create', 'orders']);
+  const { code, output } = await run(
+    '--matrix as=3.9',
+    `require('node:child_process').execFileSync(process.execPath, ${words})`,
+  );
+  expect([code, output]).toEqual([1, expect.stringContaining("except Ottla's own commands")]);
+});
+
 test('a cell fails if no client has connected, and Go gets no cache of test results', async () => {
   const { code, output } = await run('--matrix as=3.9', 'console.log(env.GOFLAGS)');
   expect([code, output]).toEqual([

@@ -1,5 +1,5 @@
 /** One run of the programs, on a new cluster. */
-import { sleep, systemClock } from '../../base/index.ts';
+import { shortened, sleep, systemClock } from '../../base/index.ts';
 import { stableName, untilMarkersAreWritten } from '../../test-kit/index.ts';
 import { ActiveFaults } from '../faults/active-faults.ts';
 import { REGISTRY } from '../faults/registry-outage.ts';
@@ -21,6 +21,8 @@ import { Workload } from './workload.ts';
 const POLL_MS = 500;
 /** From the first fetch of an application until it has fetched its other topics too. */
 const OTHER_FETCHES_MS = 300;
+/** Limit of the faults in the line about a late result. */
+const MAX_NAMED_FAULTS = 3;
 /** The longest wait for the first fetch of an application that may never fetch, ms. */
 export const FIRST_START_MS = 20_000;
 
@@ -188,11 +190,12 @@ export class Trial {
   }
 
   #announceLateResult(state: RunState): void {
-    const fault = this.#faults.events.findLast((each) => !each.fault.isHarmless);
-    if (!this.onLateResult || !this.#baseline || !fault || this.#isOver() || !areResultsDue(state)) return;
+    const faults = this.#faults.events.filter(({ fault }) => !fault.isHarmless).map(({ text }) => text);
+    if (!this.onLateResult || !this.#baseline || faults.length === 0 || this.#isOver() || !areResultsDue(state)) return;
     const shortfall = shortfallIn({ history: this.#history, faults: this.#faults.used }, this.#baseline);
     if (shortfall === undefined || this.#results?.failure !== undefined) return;
-    this.onLateResult(`so far ${shortfall}, after this fault: ${fault.text}. The hunt waits for late results`);
+    const causes = `${faults.length === 1 ? 'this fault' : 'these faults'}: ${shortened(faults, MAX_NAMED_FAULTS).join('; ')}`;
+    this.onLateResult(`so far ${shortfall}, after ${causes}. The hunt waits for late results`);
     this.onLateResult = undefined;
   }
 

@@ -175,7 +175,7 @@ export function refuseClusterFolder(fs: FileSystem, folder: string): void {
   if (count === 0 || isSingleNode(fs, folder)) return;
   throw new LogDirectoryError(
     folder,
-    `${folder} holds the data of a cluster: start it with --brokers ${count}, or choose another folder with --data-dir`,
+    `${folder} holds the data of a cluster: start it with --brokers ${count} or \`brokers: ${count}\` in the project's file, or choose another folder with --data-dir`,
   );
 }
 

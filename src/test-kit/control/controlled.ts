@@ -128,6 +128,7 @@ async function withControl(
       describeTurbulence: () => kit.earlierTurbulence.describeWith(kit.traffic.turbulence),
       unusedFaults: () => kit.unusedRules.map((rule) => JSON.stringify(rule)),
       hasHadClients: () => kit.traffic.recorder.hasRecorded,
+      hasHadApplications: () => kit.traffic.recorder.hasRecordedApplication,
       async close() {
         await http.close();
         await brokers.stopAll();

@@ -1,6 +1,14 @@
 import { isoTime, systemClock, type Clock } from '../../base/index.ts';
 import type { Interceptor } from '../../server/index.ts';
-import { decodeMessage, ErrorCode, isInMemory, readResponseHeader, WireError, type Chunk } from '../../wire/index.ts';
+import {
+  apiKeyOf,
+  decodeMessage,
+  ErrorCode,
+  isInMemory,
+  readResponseHeader,
+  WireError,
+  type Chunk,
+} from '../../wire/index.ts';
 import { apis, ApiVersions } from '../../wire/messages/index.ts';
 import type { RecordedRequest } from '../api/index.ts';
 import { Exchange } from '../../observing/index.ts';
@@ -33,6 +41,8 @@ export class Recorder {
   #bytes = 0;
   /** Whether any request has arrived, also before a `clear`. */
   hasRecorded = false;
+  /** The same, without the requests of Ottla's own commands. */
+  hasRecordedApplication = false;
 
   constructor(clock: Pick<Clock, 'now'>) {
     this.#clock = clock;
@@ -71,6 +81,10 @@ export class Recorder {
       this.#connections.set(recorded, connection);
       this.#keep(recorded);
       const begun = next(frame, connection, run);
+      // A client names its software in its first request, which is ApiVersions.
+      this.hasRecordedApplication ||=
+        !connection.clientSoftware.name.startsWith('ottla') &&
+        apiKeyOf(recorded.request) !== ApiVersions.request.apiKey;
       const answered = (chunks: readonly Chunk[]): readonly Chunk[] => {
         recorded.tookMs = systemClock.elapsed() - beganMs;
         const bytes = chunks.reduce((sum, { length }) => sum + length, 0);

@@ -1,4 +1,4 @@
-/** A flag or a cell can name a later release than the one for which the files were written. */
+/** A flag, a cell or an edit of `cluster.as` can name a later release than the one for which the files were written. */
 import type { Contents } from '../../../operations/target/index.ts';
 import { addNote, surroundingRun } from './test-brokers.ts';
 import type { StartOptions } from '../../settings/index.ts';
@@ -11,12 +11,12 @@ import { removedConfigNotes } from '../../../config/index.ts';
  * @param contents are changed
  */
 export function applyUpgrade(
-  { as, config = new Map(), fromFile = [], cell = surroundingRun()?.cell }: StartOptions,
+  { as, config = new Map(), cell = surroundingRun()?.cell }: StartOptions,
   contents: Contents[],
   logger: Logger,
 ): void {
   const topicNotes: string[] = [];
-  for (const [at, each] of as === undefined || fromFile.includes('as') ? [] : contents.entries()) {
+  for (const [at, each] of as === undefined ? [] : contents.entries()) {
     const topics = each.topics?.map((topic) => {
       if (typeof topic === 'string') return topic;
       const kept = Object.entries(topic.config ?? {}).filter(([name]) => {

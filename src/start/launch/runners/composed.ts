@@ -77,5 +77,6 @@ async function startClusters(
       omissions: [...ofInit, ...composition.report.omissions],
     },
     hasHadClients: () => all.some((each) => each.hasHadClients?.()),
+    hasHadApplications: () => all.some((each) => each.hasHadApplications?.()),
   };
 }

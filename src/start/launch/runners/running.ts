@@ -62,6 +62,8 @@ export interface RunningBrokers extends Pick<Stoppable, 'close'> {
   /** The rules of `--faults` that have changed nothing. */
   readonly unusedFaults?: () => readonly string[];
   readonly hasHadClients?: () => boolean;
+  /** Whether a client was none of Ottla's own commands. */
+  readonly hasHadApplications?: () => boolean;
   readonly compose?: ComposeReport;
   readonly diagnosis?: Diagnosis | undefined;
   /** The other clusters of a compose file. */
