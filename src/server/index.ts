@@ -21,6 +21,7 @@ export {
   LATEST_RELEASE,
   missingApis,
   readImitation,
+  PATCH_RELEASES,
   RELEASES,
 } from './imitation/index.ts';
 export type { ChangeReply, Interceptor, RunRequest } from './interceptor.ts';

@@ -97,7 +97,7 @@ test('starts the brokers, users, topics and registry of a file, and runs none of
   );
   const run = await started();
   expect(run.output()).toContain(
-    `Taken: kafka5 (port ${first} with SASL_PLAINTEXT), kafka7 (port ${second} with SASL_PLAINTEXT) as Apache Kafka 3.6; the schema registry (port ${registry}); the topics orders\n` +
+    `Taken: kafka5 (port ${first} with SASL_PLAINTEXT), kafka7 (port ${second} with SASL_PLAINTEXT) as Apache Kafka 3.6.2; the schema registry (port ${registry}); the topics orders\n` +
       'Not needed: zookeeper\nLeft out: init; to start them with Docker, add --with-services\n',
   );
   const withPassword = (password: string) => ({ sasl: { mechanism: 'plain', username: 'ann', password } as const });

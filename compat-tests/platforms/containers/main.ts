@@ -107,7 +107,7 @@ const checks: Record<string, () => Promise<void>> = {
       join(import.meta.dirname, 'node-suite.mjs'),
       (await testcontainersForNode()).folder,
     ];
-    await assertRuns(words, 'apache/kafka:4.0.0 as Apache Kafka 4.0 (3 containers)', ['--topics', 'of-run']);
+    await assertRuns(words, 'apache/kafka:4.0.0 as Apache Kafka 4.0.2 (3 containers)', ['--topics', 'of-run']);
   },
   async 'Testcontainers for Python, with --as and --evidence'() {
     const program = [await testcontainersForPython(), join(import.meta.dirname, '../docker/start.py')];

@@ -22,10 +22,14 @@ export const TEST_PACE_MS = 100;
 /** The release whose message definitions Ottla has. */
 export const LATEST_RELEASE = '4.4';
 
-export const RELEASES: readonly string[] = [
-  ...['2.8', '3.0', '3.1', '3.2', '3.3', '3.4', '3.5', '3.6', '3.7', '3.8', '3.9', '4.0', '4.1', '4.2', '4.3'],
-  LATEST_RELEASE,
-];
+/** The patch releases whose versions of requests Ottla has, by their release. */
+export const PATCH_RELEASES: ReadonlyMap<string, string> = new Map(
+  `2.8.2 3.0.2 3.1.2 3.2.3 3.3.2 3.4.1 3.5.2 3.6.2 3.7.2 3.8.1 3.9.1 4.0.2 4.1.1 4.2.0 4.3.0 ${LATEST_RELEASE}.0`
+    .split(' ')
+    .map((patch) => [patch.replace(/\.\d+$/, ''), patch]),
+);
+
+export const RELEASES: readonly string[] = [...PATCH_RELEASES.keys()];
 
 const NAMES: readonly string[] = Object.values(imitationConfigs);
 

@@ -3,7 +3,7 @@ import { listed } from '../../base/index.ts';
 import { parseOrigin } from '../../adapters/http/index.ts';
 import { IMITATED_RELEASE, protocolsOf, type Properties } from '../../config/index.ts';
 import { STANDARD_AUTHORIZER } from '../../security/authorization/index.ts';
-import { refuse, releaseOf, type Variables } from '../image/index.ts';
+import { refuse, releaseOf, releaseText, type Variables } from '../image/index.ts';
 import { ZOOKEEPER, type InitialContents, type StartOptions } from '../settings/index.ts';
 import { UnusableConfigError, type Broker } from '../../broker/index.ts';
 import type { StoredBroker } from './data-folders.ts';
@@ -162,7 +162,7 @@ export function readCluster(
           return `${port || free}${protocol === 'PLAINTEXT' ? '' : ` with ${protocol}`}`;
         });
     return [
-      `Taken: ${nodes.map((each, at) => `${each.service.name} (port ${ports(each, at).join(', ')})`).join(', ')} as Apache Kafka ${release}`,
+      `Taken: ${nodes.map((each, at) => `${each.service.name} (port ${ports(each, at).join(', ')})`).join(', ')} as ${releaseText(first.service, release)}`,
       ...(registryPort === undefined ? [] : [`the schema registry (port ${running.registryPort})`]),
       ...(proxyPort === undefined ? [] : [`the HTTP proxy (port ${proxyPort})`]),
       ...(topics.length === 0 ? [] : [`the topics ${listed(topics, MAX_LISTED)}`]),

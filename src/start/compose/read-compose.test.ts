@@ -529,6 +529,25 @@ describe('the start tells of', () => {
     ]);
   });
 
+  test.each([
+    ['apache/kafka:3.9.0', '3.9.1'],
+    ['apache/kafka:3.9.1', '3.9'],
+    ['bitnami/kafka:3.9', '3.9'],
+    ['bitnami/kafka:3.7.0-debian-12-r1', '3.7.2'],
+    ['wurstmeister/kafka:2.13-2.8.1', '2.8.2'],
+    ['confluentinc/cp-kafka:7.6.0', '3.6.2'],
+  ])('the patch release that it imitates, if %s names another', async (image, release) => {
+    expect(takenOf(await read({ kafka: kafka({}, { image }) }))).toBe(
+      `Taken: kafka (port 9092) as Apache Kafka ${release}`,
+    );
+  });
+
+  test('the versions of JoinGroup that Apache Kafka 4.0.0 refuses', async () => {
+    expect((await read({ kafka: kafka({}, { image: 'apache/kafka:4.0.0' }) })).warnings).toEqual([
+      expect.stringMatching(/4\.0\.0 refuses JoinGroup 0 and 1.*imitates 4\.0\.2/),
+    ]);
+  });
+
   test('an override file that it was not given', async () => {
     expect(
       (await read({ kafka: kafka() }, { files: { 'compose.override.yml': 'services: {}' } })).report.lines,

@@ -1,5 +1,5 @@
 /** A container as Compose, Testcontainers and Ottla's own image describe it, and what the name of its image says. */
-import { LATEST_RELEASE, RELEASES } from '../../server/index.ts';
+import { LATEST_RELEASE, PATCH_RELEASES, RELEASES } from '../../server/index.ts';
 import type { Variables } from './variables.ts';
 
 export interface ContainerDescription {
@@ -46,6 +46,17 @@ function releaseOfTag(container: ContainerDescription): readonly [number, number
   return major > 6 ? [major - 4, minor] : [major - 3, minor];
 }
 
+/** The patch release at the end of the tag. Confluent counts its patches in its own way. */
+const patchOfTag = ({ image }: ContainerDescription): string | undefined =>
+  /.*(\d+\.\d+\.\d+)/.exec(partsOf(image).tag)?.[1];
+
+/** The release for the user: with its patch number, if the tag of the image names another patch release. */
+export function releaseText(container: ContainerDescription, release: string): string {
+  const patch = PATCH_RELEASES.get(release);
+  const namesAnother = releaseOfTag(container)?.join('.') === release && (patchOfTag(container) ?? patch) !== patch;
+  return `Apache Kafka ${namesAnother ? patch : release}`;
+}
+
 /**
  * The value for `--as`, and a sentence if Ottla cannot imitate the release of the image.
  * @param hasZooKeeper whether the broker uses ZooKeeper, which ended with Kafka 3.9
@@ -62,6 +73,11 @@ export function releaseOf(
     return { release, ...(isUnread && { note }) };
   }
   const wanted = ofTag.join('.');
+  // KAFKA-19444
+  if (wanted === '4.0' && patchOfTag(container) === '4.0.0') {
+    const note = `Apache Kafka 4.0.0 refuses JoinGroup 0 and 1, which some clients send; Ottla imitates ${PATCH_RELEASES.get(wanted)}, which accepts them`;
+    return { release: wanted, note };
+  }
   if (RELEASES.includes(wanted)) return { release: wanted };
   const release = ofTag[0] < 3 ? '2.8' : LATEST_RELEASE;
   return {

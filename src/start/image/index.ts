@@ -11,4 +11,11 @@ export {
   type Variables,
 } from './variables.ts';
 export { containerSettings, effectiveVariables, namedConfigs } from './container-settings.ts';
-export { ignoredVariables, isKnownImage, partsOf, releaseOf, type ContainerDescription } from './description.ts';
+export {
+  ignoredVariables,
+  isKnownImage,
+  partsOf,
+  releaseOf,
+  releaseText,
+  type ContainerDescription,
+} from './description.ts';

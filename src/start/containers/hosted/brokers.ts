@@ -9,7 +9,7 @@ import {
 } from '../../../config/index.ts';
 import { clusterKey, dataMount, hostsIn, NO_TRACE, readCluster, readNodes } from '../../compose/index.ts';
 import type { BrokerNode, Notes, Service } from '../../compose/index.ts';
-import { refuse, startedLine } from '../../image/index.ts';
+import { refuse, releaseText, startedLine } from '../../image/index.ts';
 import { completeOptions, readContainerPlan, startProxy, withCellOfRun, type TestKit } from '../../launch/index.ts';
 import { openLog } from '../../process/index.ts';
 import { ZOOKEEPER, type ComposeOptions, type ScriptResult } from '../../settings/index.ts';
@@ -141,7 +141,7 @@ export class Brokers {
     const closed = service.ports.map(({ target }) => target).filter((target) => !container.openPorts.has(target));
     for (const text of notes.keys()) this.#summary.note(container, text);
     if (closed.length > 0) this.#summary.note(container, `nothing listens on these ports: ${closed.join(', ')}`);
-    this.#summary.hosted(container, `Apache Kafka ${planned.release}`);
+    this.#summary.hosted(container, releaseText(service, planned.release));
     if (given.has(ZOOKEEPER)) container.log.print(ZOOKEEPER_LINES);
     container.log.print(redpanda === undefined ? startedLine(nodeId) : REDPANDA_STARTED);
   }
