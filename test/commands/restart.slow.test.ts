@@ -58,3 +58,12 @@ test('a busy port and a missing sign-in are refused before the stop, and content
   expect(await project.output('restart', 1)).toMatch(/orders-1, which does not exist\n.*The broker runs with its data/);
   expect((await project.status()).state).toBe('running');
 }, 120_000);
+
+test('a broker with a free port keeps it when the way of signing in changes', async () => {
+  const project = new TestProject({ 'ottla.yaml': JSON.stringify({ cluster: CLUSTER }) });
+  await project.output('start -d');
+  const { bootstrapServers } = await project.status();
+  project.write('ottla.yaml', JSON.stringify({ cluster: { ...CLUSTER, signIn: 'plain' } }));
+  await project.output('restart');
+  expect((await project.status()).bootstrapServers).toBe(bootstrapServers);
+}, 120_000);

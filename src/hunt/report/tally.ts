@@ -9,6 +9,9 @@ import type { Verdict } from '../results/verdict.ts';
 import { coverageOf, idleMs } from './coverage.ts';
 import { inconclusive, type Result } from './result.ts';
 
+/** From this size on, the input can be why no time is left for faults. */
+const MANY_RECORDS = 200;
+
 /** The kind of the runs with `--faults`. */
 export const GIVEN = 'the given faults';
 
@@ -67,8 +70,12 @@ export class Tally {
     ];
     if (duplicates > 0)
       lines.push(`The runs had ${counted(duplicates, 'duplicate')}; --fail-on-duplicates reports the first.`);
-    if (this.compared === 0) return inconclusive('No run with a fault was compared.', ...lines);
     const sent = baseline.second.input.reduce((sum, [, records]) => sum + records.length, 0);
+    if (this.compared === 0) {
+      const seconds = Math.round(baseline.second.durationMs / 1_000);
+      const advice = `A calm run with ${sent} records of input took ${seconds} s. About 20 records are enough for a hunt.`;
+      return inconclusive('No run with a fault was compared.', ...(sent > MANY_RECORDS ? [advice] : []), ...lines);
+    }
     const subjects = [...comparedOf(baseline), ...(options.words.length > 0 ? ['the exit code of the command'] : [])];
     return {
       outcome: 'clean',

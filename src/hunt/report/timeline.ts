@@ -61,9 +61,10 @@ function sendEvents({ sent }: Subject, run: Run, { second }: Baseline): Event[] 
     const text = `${sender} sends ${what} to ${placeName(attempt)}${sequence}: ${outcomeOf(attempt)}`;
     events.set(attempt, { atMs: request.arrivedMs, text });
   };
+  // A result that differs from run to run is not known, and can be among them.
+  const others = Object.keys(sent).length === 0 ? 'records' : 'other records';
   for (const { record, attempts } of run.history.sends.values())
-    for (const attempt of attempts)
-      if (!attempt.isAcknowledged && attempt.acks !== 0) add(attempt, record, 'other records');
+    for (const attempt of attempts) if (!attempt.isAcknowledged && attempt.acks !== 0) add(attempt, record, others);
   for (const [name, record] of Object.entries(sent).toReversed())
     for (const attempt of attemptsOf(record, run)) add(attempt, record, name);
   return [...events.values()];

@@ -33,10 +33,13 @@ export async function withKeptPorts(plan: StartPlan, logger: Logger): Promise<St
     }) as T;
   const brokers = await Array.fromAsync(plan.brokers, async (broker, at) => {
     const { listeners = {}, metricsPort } = before.brokers[at] ?? {};
-    const ports = await Array.fromAsync(
-      broker.listeners,
-      async (each) => [each.name, (await kept(each, listeners[each.name])) ?? each.port] as const,
-    );
+    // Another way of signing in renames the listener of the clients, which is the first one.
+    const [[formerName, formerPort] = []] = Object.entries(listeners);
+    const renamedPort = broker.listeners.some(({ name }) => name === formerName) ? undefined : formerPort;
+    const ports = await Array.fromAsync(broker.listeners, async (each, index) => {
+      const port = listeners[each.name] ?? (index === 0 ? renamedPort : undefined);
+      return [each.name, (await kept(each, port)) ?? each.port] as const;
+    });
     const open = { openPorts: new Map(ports), metricsPort: await kept(broker.metrics.listener, metricsPort) };
     return withPortsOf(
       { ...open, schemaRegistryPort: plan.controller === undefined ? schemaRegistryPort : undefined },
