@@ -430,7 +430,9 @@ describe('dead letters', () => {
 
   test('are not written at the share.version of Apache Kafka 4.3, and one warning says how to raise it', async () => {
     const logger = new RecordingLogger();
-    const { wire, first } = await withAcquired({ group, as: '4.3', logger });
+    const { wire, first } = await withAcquired({ group, logger });
+    const featureUpdates = [{ feature: 'share.version', maxVersionLevel: 1, upgradeType: 2 }];
+    await wire.request(UpdateFeatures, 2, { timeoutMs: 10_000, featureUpdates });
     await createTopic(wire, 'dlq.jobs', 1, { 'errors.deadletterqueue.group.enable': 'true' });
     await first.acknowledge(REJECT, 0, 2);
     expect(await shareOffsets(wire, 'workers')).toMatchObject([{ lag: 0 }]);
