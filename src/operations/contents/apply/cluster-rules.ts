@@ -29,7 +29,18 @@ import {
 import { METADATA_VERSION } from '../../../metadata/index.ts';
 import { closestRelease, defaultsOf, readImitation } from '../../../server/index.ts';
 import type { SignInWay } from '../../../start/settings/index.ts';
-import { reasonOf } from './rights-differences.ts';
+import {
+  apis,
+  AddPartitionsToTxn,
+  CreatePartitions,
+  CreateTopics,
+  DeleteGroups,
+  DeleteRecords,
+  DeleteTopics,
+  IncrementalAlterConfigs,
+  InitProducerId,
+} from '../../../wire/messages/index.ts';
+import { isDenied, reasonOf } from './rights-differences.ts';
 
 export interface RulesSource {
   readonly client: Client;
@@ -52,6 +63,8 @@ export interface ClusterRules {
   readonly shown: Properties;
   /** The configs that an operator has set. The brokers hide the values of some. */
   readonly setNames: ReadonlySet<string>;
+  /** Whether a service keeps this rule from a user who may read configs. */
+  readonly hides: (name: string) => boolean;
 }
 
 const MAX_BROKERS = 3;
@@ -59,6 +72,18 @@ export const MECHANISMS = 'sasl.enabled.mechanisms';
 export const PROTOCOL = 'security.inter.broker.protocol';
 const GROUP_PROTOCOLS = 'group.coordinator.rebalance.protocols';
 const WITH_PASSWORD = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'];
+
+/** Every release has these, and applications use them. Some services lack one. */
+const USUAL_APIS = [
+  InitProducerId,
+  AddPartitionsToTxn,
+  CreateTopics,
+  CreatePartitions,
+  DeleteTopics,
+  DeleteRecords,
+  DeleteGroups,
+  IncrementalAlterConfigs,
+];
 
 export const IS_OF_REPLICAS = /(\.replication\.factor|\.min\.isr|^min\.insync\.replicas)$/;
 /** These name Java classes, racks or hosts of the source. */
@@ -85,16 +110,22 @@ export async function readRules(source: RulesSource, topics: readonly TopicDescr
   const [{ nodeId, port } = { nodeId: -1, port: -1 }] = running;
   const { features } = await describeFeatures(client, nodeId);
   const highest = features.find(({ name }) => name === METADATA_VERSION)?.max;
-  const { name: as, isExact } = await closestRelease(await apiVersionsOf(client, nodeId, {}), highest);
+  const offered = await apiVersionsOf(client, nodeId, {});
+  const { name: as, isExact } = await closestRelease(offered, highest);
   if (!isExact) note(`The cluster's APIs are not those of a release of Apache Kafka. The closest is ${as}.`);
-  const { shown, setNames } = await brokerConfigsOf(source, running, topics);
+  const lacking = USUAL_APIS.filter(({ request }) => !offered.some(({ apiKey }) => apiKey === request.apiKey));
+  if (lacking.length > 0)
+    note(
+      `Not copied: the cluster lacks ${lacking.map(({ request }) => apis.get(request.apiKey)?.name).join(', ')}, which a start offers.`,
+    );
+  const { shown, setNames, hides } = await brokerConfigsOf(source, running, topics);
   const listener = splitList(shown.get('advertised.listeners') || (shown.get('listeners') ?? ''))
     .map((text) => parseEndpoint(text))
     .find((each) => each?.port === port)?.name;
   const valueOf = (name: string): string | undefined =>
     shown.get(`listener.name.${listener?.toLowerCase()}.${name}`) ?? shown.get(name);
 
-  const rules = noticeable(valueOf, as, note);
+  const rules = noticeable(valueOf, as, isExact, note);
   addFeatures(features, as, rules, note);
 
   const ofReplicas = [...rules].filter(([name]) => IS_OF_REPLICAS.test(name));
@@ -121,12 +152,14 @@ export async function readRules(source: RulesSource, topics: readonly TopicDescr
   const hasOtherSignIn = signIn === 'none' && others.some((entry) => !entry.startsWith(`${listener}:`));
   if (hasOtherSignIn)
     note(`Not copied: the listeners ${others.join(', ')}. To copy a way of signing in, connect through its listener.`);
-  return { as, brokers, signIn, hasOtherSignIn, rules, shown, setNames };
+  return { as, brokers, signIn, hasOtherSignIn, rules, shown, setNames, hides };
 }
 
+/** @param isExact otherwise the source can have configs that the release `as` lacks */
 function noticeable(
   valueOf: (name: string) => string | undefined,
   as: string,
+  isExact: boolean,
   note: RulesSource['note'],
 ): Map<string, string> {
   const rules = new Map<string, string>();
@@ -136,7 +169,8 @@ function noticeable(
     !splitList(valueOf(GROUP_PROTOCOLS) ?? '').some((each) => name.startsWith(`group.${each}.`));
   for (const definition of [...brokerConfigs.values(), ...removedBrokerConfigs.values()]) {
     const { name, supported, affects } = definition;
-    const value = affects === 'clients' && isInRelease(definition, as) && !hasPreview(name) ? valueOf(name) : undefined;
+    const exists = !isExact || isInRelease(definition, as);
+    const value = affects === 'clients' && exists && !hasPreview(name) ? valueOf(name) : undefined;
     if (value === undefined) continue;
     if (supported && !OF_SOURCE.test(name)) rules.set(name, canonical(name, value) ?? value);
     else if (value !== '' && value !== canonical(name, undefined)) note(`Not copied: ${name}=${value}.`);
@@ -171,8 +205,11 @@ function addFeatures(
   }
 }
 
+/** Redpanda prints the -1 of `log.retention.bytes` without a sign. */
+const signed = (value: string): string => (value === String(2n ** 64n - 1n) ? '-1' : value);
+
 const valuesOf = (configs: readonly ConfigEntry[] = []): Map<string, string> =>
-  new Map(configs.flatMap(({ name, value }) => (value === null ? [] : [[name, value] as const])));
+  new Map(configs.flatMap(({ name, value }) => (value === null ? [] : [[name, signed(value)] as const])));
 
 /** The rules that clients meet most often. */
 const MAIN_RULES = [
@@ -190,7 +227,7 @@ async function brokerConfigsOf(
   { client, note }: RulesSource,
   brokers: readonly { readonly nodeId: number }[],
   topics: readonly TopicDescription[],
-): Promise<Pick<ClusterRules, 'shown' | 'setNames'>> {
+): Promise<Pick<ClusterRules, 'shown' | 'setNames' | 'hides'>> {
   const resources = brokers.map(({ nodeId }) => ({ type: 'broker' as const, name: String(nodeId) }));
   const described = await describeConfigs(client, resources).catch(asValue);
   const error = isKafkaError(described) ? described : described.find((each) => each.error !== undefined)?.error;
@@ -207,13 +244,20 @@ async function brokerConfigsOf(
   if (differing.length > 0)
     note(`The brokers differ in ${differing.join(', ')}. Those of broker ${resources[0]?.name} count.`);
   const isComplete = MAIN_RULES.every((name) => first.has(name));
-  const shown = isComplete ? first : new Map([...(await inheritedConfigs(client, topics)), ...first]);
+  const inherited = isComplete ? new Map<string, string>() : await inheritedConfigs(client, topics);
+  // A topic shows these in milliseconds, also if they are the default in hours.
+  const { config: defaults } = BrokerConfig.from(standaloneProperties);
+  const isInHours = ([name, value]: [string, string]): boolean =>
+    (name === 'log.retention.ms' || name === 'log.roll.ms') && value === String(defaults.get(name));
+  const shown = new Map([...[...inherited].filter((entry) => !isInHours(entry)), ...first]);
+  const isService = !isComplete && (error === undefined || !isDenied(error));
   if (!isComplete)
     note(
       `Unknown, because ${reason}: ${[...MAIN_RULES.filter((name) => !shown.has(name)), 'the other limits on groups, requests and connections'].join(', ')}.`,
     );
   return {
     shown,
+    hides: (name) => isService && definitionOf(name)?.affects === 'clients' && !first.has(name) && !inherited.has(name),
     setNames: new Set(entries.filter((each) => each.configSource !== configSource.default).map(({ name }) => name)),
   };
 }
@@ -226,17 +270,12 @@ async function inheritedConfigs(client: Client, topics: readonly TopicDescriptio
   const entries = (isKafkaError(described) ? [] : described).flatMap(({ configs }) =>
     configs.filter((each) => each.configSource !== configSource.topic),
   );
-  const inherited = new Map(
+  return new Map(
     [...valuesOf(entries)].flatMap(([name, value]) => {
       const synonym = removedTopicConfigs.has(name) ? `log.${name}` : topicSynonyms[name as TopicConfigName];
       return synonym === undefined ? [] : [[synonym, value] as const];
     }),
   );
-  // A topic shows these in milliseconds, also if they are the default in hours.
-  const { config: defaults } = BrokerConfig.from(standaloneProperties);
-  for (const name of ['log.retention.ms', 'log.roll.ms'] as const)
-    if (inherited.get(name) === String(defaults.get(name))) inherited.delete(name);
-  return inherited;
 }
 
 /** Adds the configs for the listener that the client has used, and returns how clients sign in there. */

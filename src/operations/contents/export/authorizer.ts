@@ -1,7 +1,8 @@
 /** No broker shows the values of the authorizer's configs. The export has been served as a client, so it can often tell them. */
 import type { RulesSource, ClusterRules } from '../apply/cluster-rules.ts';
 import { ACL_WILDCARD, AclResource, type Acl } from '../../../metadata/index.ts';
-import type { Properties } from '../../../config/index.ts';
+import { withCurrentNames, type Properties } from '../../../config/index.ts';
+import { STANDARD_AUTHORIZER } from '../../../security/authorization/index.ts';
 import { Client, topicRights } from '../../../client/index.ts';
 
 export const ALLOW_EVERYONE = 'allow.everyone.if.no.acl.found';
@@ -15,8 +16,10 @@ export async function authorizerConfigsOf(
   acls: readonly Acl[],
 ): Promise<Properties> {
   const isAnonymous = signIn === 'none' || signIn === 'tls';
-  // Apache Kafka lists the names of those that are set. A service may list neither.
-  const isListed = Boolean(shown.get('authorizer.class.name'));
+  // With Apache Kafka's authorizer, the brokers list the names of those that are set. Other authorizers have their own rules.
+  const isListed = withCurrentNames(shown).get('authorizer.class.name') === STANDARD_AUTHORIZER;
+  if (!isListed || signIn === 'aws-msk-iam')
+    note('Unknown: rights outside of the ACLs, such as roles and IAM policies. A start has only the ACLs.');
   const mayBeSet = (name: string): boolean => !isListed || setNames.has(name);
   const onCluster = acls.filter(({ resourceType }) => resourceType === AclResource.Cluster);
   const hasOwnAcl = onCluster.some(

@@ -31,6 +31,9 @@ export interface Exported {
   readonly counts: Readonly<Record<string, number>>;
 }
 
+/** Only a broker shows it. */
+const AUTO_CREATE = 'auto.create.topics.enable';
+
 /** A start creates these itself. */
 const OF_CLUSTER = [DEFAULT_SCHEMAS_TOPIC, SENT_BACK_TOPIC, '__remote_log_metadata'];
 
@@ -72,11 +75,12 @@ export async function exportCluster(source: SchemaSource & RulesSource, options:
         typeof acls === 'string' ? new Map() : await authorizerConfigsOf(source, rules, acls),
         note,
       ),
+    (name) => rules?.hides(name) ?? false,
   );
   const losesConfig = Object.keys(earlierCluster.config ?? {}).some((name) => cluster.config?.[name] === undefined);
   if (
     (areAclsHidden && documents.some((each) => each.acls)) ||
-    (rules?.shown.has('auto.create.topics.enable') === false && losesConfig)
+    (rules?.shown.has(AUTO_CREATE) === false && !rules.hides(AUTO_CREATE) && losesConfig)
   )
     throw new Error(
       'nothing was written, because the file has rules that this user may not read: export as another user, or to another file',

@@ -12,15 +12,25 @@ export const HIDDEN_CONFIGS = [SUPER_USERS, ALLOW_EVERYONE];
 const only = <T extends object>(all: T | null | undefined, isKept: (name: string) => boolean): Partial<T> =>
   Object.fromEntries(Object.entries(all ?? {}).filter(([name]) => isKept(name))) as Partial<T>;
 
-/** @param exported undefined with `--no-cluster` */
-export function withKeptSettings(earlier: ClusterSettings, exported: ClusterSettings | undefined): ClusterSettings {
+/**
+ * @param exported undefined with `--no-cluster`
+ * @param isHidden whether the source hides a config, which the team then has from its manual
+ */
+export function withKeptSettings(
+  earlier: ClusterSettings,
+  exported: ClusterSettings | undefined,
+  isHidden: (name: string) => boolean,
+): ClusterSettings {
   const isKept = (name: string): boolean =>
     name === 'user'
       ? exported?.signIn !== undefined && exported.signIn !== 'tls'
       : name === 'schemaRegistry' ||
         (Object.hasOwn(CLUSTER_FLAGS, name) && CLUSTER_FLAGS[name as ClusterFlagName].isPlace === true);
   if (exported === undefined) return only(earlier, (name) => name === 'compose' || isKept(name));
-  const config = { ...exported.config, ...only(earlier.config, (name) => HIDDEN_CONFIGS.includes(name)) };
+  const config = {
+    ...exported.config,
+    ...only(earlier.config, (name) => HIDDEN_CONFIGS.includes(name) || isHidden(name)),
+  };
   return {
     ...only(earlier, isKept),
     ...exported,

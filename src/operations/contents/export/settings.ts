@@ -49,7 +49,10 @@ export async function exportedTopics(
   const described: ResourceConfigs[] = isKafkaError(result)
     ? resources.map((each) => ({ ...each, error: result, configs: [] }))
     : result;
-  const reasons = Map.groupBy(described, ({ error }) => error && reasonOf(error, 'DescribeConfigs on them'));
+  const reasons = Map.groupBy(described, ({ error, configs }) => {
+    if (error !== undefined) return reasonOf(error, 'DescribeConfigs on them');
+    return configs.length === 0 ? 'the brokers do not show them' : undefined;
+  });
   for (const [reason, hidden] of reasons)
     if (reason !== undefined)
       note(
@@ -78,13 +81,18 @@ export async function exportedTopics(
         note(`Left out, because a start would refuse it: ${config} of ${name}. ${problem.message}`);
       return problem === undefined ? [[config, value] as const] : [];
     });
+    const replicationFactor = partitions.reduce((least, { replicas }) => Math.min(least, replicas.length), Infinity);
     return {
       name,
       partitions: partitions.length,
-      replicationFactor: partitions.reduce((least, { replicas }) => Math.min(least, replicas.length), Infinity),
+      ...(replicationFactor > 0 && { replicationFactor }),
       ...(own.length > 0 && { config: Object.fromEntries(own) }),
     };
   });
+  // Azure Event Hubs lists none.
+  const withoutReplicas = exported.filter((each) => each.replicationFactor === undefined).map(({ name }) => name);
+  if (withoutReplicas.length > 0)
+    note(`Unknown, because the brokers do not show them: the replicas of ${listed(withoutReplicas, 10)}.`);
   if (unknown.size > 0) note(`Left out, because Apache Kafka has no such topic config: ${[...unknown].join(', ')}.`);
   return exported;
 }
