@@ -4,7 +4,7 @@ import type { ConfigDefinition, ConfigType, Properties } from '../definitions/de
 import { groupConfigs, groupSynonym, STREAMS_ASSIGNOR } from '../definitions/groups.ts';
 import { withCommas } from '../definitions/text.ts';
 import { withOlderLimit } from '../definitions/older-limits.ts';
-import { imitatesBeforeKafka4, removedTopicConfigs } from '../definitions/removed-configs.ts';
+import { imitatesBeforeKafka4, removedBrokerConfigs, removedTopicConfigs } from '../definitions/removed-configs.ts';
 import { topicConfigs, topicSynonyms, type TopicConfigName } from '../definitions/topics.ts';
 import { configSource, type BrokerConfig, type ConfigSource } from '../effective/broker-config.ts';
 import { streamsAssignorNames } from '../effective/group-config.ts';
@@ -48,6 +48,7 @@ const typeNumbers: Readonly<Record<ConfigType, number>> = {
 /** All configs of a broker that Kafka lists, and all others that are set. Sorted by name. */
 export function describeBroker(config: BrokerConfig): DescribedConfig[] {
   const names = new Set([...brokerConfigs.values()].filter((each) => !each.internal).map((each) => each.name));
+  if (imitatesBeforeKafka4(config)) for (const name of removedBrokerConfigs.keys()) names.add(name);
   for (const layer of config.layers) for (const name of layer.properties.keys()) names.add(name);
   return [...names].sort().map((name) => {
     const synonyms = synonymsOf(config, name);
@@ -73,7 +74,8 @@ export function describeTopic(config: BrokerConfig, overrides: Properties): Desc
   for (const definition of definitions) {
     const own = ownText(definition, overrides);
     if ((definition.internal || isOfLaterRelease(definition.name, config)) && own === undefined) continue;
-    const synonym = topicSynonyms[definition.name as TopicConfigName];
+    const removed = removedBrokerConfigs.get(`log.${definition.name}`);
+    const synonym = removed?.supported ? removed.name : topicSynonyms[definition.name as TopicConfigName];
     entries.push(describedResource(config, definition, own, configSource.topic, synonym));
   }
   return entries;
@@ -109,7 +111,7 @@ function describedResource(
   definition: ConfigDefinition,
   own: string | undefined,
   source: ConfigSource,
-  synonym: BrokerConfigName | undefined,
+  synonym: string | undefined,
 ): DescribedConfig {
   const { name, defaultValue } = definition;
   const mine = own === undefined ? [] : [{ name, value: own, source }];
@@ -158,7 +160,7 @@ function brokerValue(config: BrokerConfig, name: string): string | null {
   const definition = definitionOf(name);
   if (definition === undefined || !brokerConfigs.has(name)) {
     const layer = config.layers.find((each) => each.properties.has(name));
-    return shown(definition, layer?.properties.get(name) ?? null);
+    return shown(definition, layer?.properties.get(name) ?? removedBrokerConfigs.get(name)?.defaultValue ?? null);
   }
   // Like Kafka, shows the default instead of the static value if only a synonym has a dynamic value.
   const synonyms = brokerSynonyms(name);
@@ -199,7 +201,9 @@ function synonymsOf(config: BrokerConfig, name: string): DescribedSynonym[] {
  * The text of the effective value. For a long that a JavaScript number cannot hold exactly, this is the configured
  * text.
  */
-function effectiveText(config: BrokerConfig, name: BrokerConfigName): string | null {
+function effectiveText(config: BrokerConfig, synonym: string): string | null {
+  if (removedBrokerConfigs.has(synonym)) return brokerValue(config, synonym);
+  const name = synonym as BrokerConfigName;
   const value = config.get(name);
   const isDerived = Number.isSafeInteger(value) && brokerConfigs.get(name)?.type !== 'double';
   if (isDerived) return String(value);
