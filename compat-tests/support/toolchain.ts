@@ -41,7 +41,7 @@ function once<T>(work: () => Promise<T>): () => Promise<T> {
   return () => (doing ??= work());
 }
 
-function referenceClassPath(env: NodeJS.ProcessEnv): Promise<string> {
+export function referenceClassPath(env: NodeJS.ProcessEnv): Promise<string> {
   return orMissing('the Apache Kafka jars, which need Maven', async () => {
     const { stdout } = await run(reference, ['libs'], { env });
     return join(stdout.trim(), '*');

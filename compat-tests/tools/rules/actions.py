@@ -10,7 +10,9 @@ from pathlib import Path
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 
+# For actions that end in a timeout on some clusters, and for the others.
 WAIT_S = 20
+LONG_WAIT_S = 90
 COMMON = dict(line.split("=", 1) for line in Path(sys.argv[1]).read_text().splitlines()) | {"log_level": 0}
 # Clients are not closed, because that takes seconds.
 clients = []
@@ -28,7 +30,7 @@ def produce(topic, size, shift, key):
     reports = []
     value = random.Random(1).randbytes(int(size))
     producer.produce(topic, value, b"k" if key == "key" else None, timestamp=stamp, on_delivery=lambda *report: reports.append(report))
-    producer.flush(2 * WAIT_S)
+    producer.flush(LONG_WAIT_S)
     [(error, message)] = reports
     if error:
         raise KafkaException(error)
@@ -47,7 +49,7 @@ def join(group, protocol, session):
     timing = {"session.timeout.ms": session, "max.poll.interval.ms": 900_000} if protocol == "classic" else {}
     consumer = kept(Consumer, {"group.id": group, "group.protocol": protocol} | timing)
     consumer.subscribe(["own.orders"])
-    end = time.monotonic() + WAIT_S
+    end = time.monotonic() + (LONG_WAIT_S if protocol == "classic" else WAIT_S)
     while time.monotonic() < end and not consumer.assignment():
         if (message := consumer.poll(0.2)) is not None and message.error():
             raise KafkaException(message.error())
@@ -58,7 +60,7 @@ def commit(group, size):
     offset = TopicPartition("own.orders", 0, 0, "m" * int(size))
     consumer = kept(Consumer, {"group.id": group, "session.timeout.ms": WAIT_S * 1000})
     # The client does not repeat a commit while the coordinator loads.
-    for _ in range(WAIT_S):
+    for _ in range(LONG_WAIT_S):
         try:
             return [each.error for each in consumer.commit(offsets=[offset], asynchronous=False)]
         except KafkaException as error:
@@ -75,7 +77,7 @@ def transact(name, timeout):
 def sign(mechanism):
     errors = []
     producer = kept(Producer, {"sasl.mechanism": mechanism, "error_cb": errors.append})
-    for _ in range(WAIT_S):
+    for _ in range(LONG_WAIT_S):
         try:
             return len(producer.list_topics("own.orders", timeout=1).topics)
         except KafkaException:
@@ -93,6 +95,7 @@ def ending(action):
         return error.args[0].name()
 
 
-for each in ThreadPoolExecutor(len(sys.argv)).map(ending, sys.argv[2:]):
+# With all actions at once, sign-ins time out on a busy machine.
+for each in ThreadPoolExecutor(8).map(ending, sys.argv[2:]):
     print("ended", each, flush=True)
 os._exit(0)

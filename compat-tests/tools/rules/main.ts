@@ -1,67 +1,113 @@
 /** Without `--live` or `--record`, the exports of Apache Kafka and its endings come from the recording. */
 import { deepEqual, equal, match, ok } from 'node:assert/strict';
-import { execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { execFile, type PromiseWithChild } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { parseArgs, promisify } from 'node:util';
-import { eventually } from '../../../test/support/until.ts';
-import { Broker, freePort, PORT, repository } from '../../support/brokers.ts';
+import { counted, Slots } from '../../../src/base/index.ts';
+import { eventually, until } from '../../../test/support/until.ts';
+import { freePort, repository } from '../../support/brokers.ts';
 import { killAtExit } from '../../support/children.ts';
 import { javaCommand } from '../../support/program.ts';
 import { Recording } from '../../support/recorded.ts';
 import { Tally } from '../../support/tally.ts';
 import { compiledJava, confluentPython } from '../../support/toolchain.ts';
-import { ACTIONS, CONTENTS, mechanismsOf, PASSWORD, rulesOf, SERVICE } from './source.ts';
+import { apacheCluster } from './apache-cluster.ts';
+import { brokerRules, drawnConfigs, OF_SHARE_STATE, topicRules, type Configs } from './drawn-configs.ts';
+import {
+  ACTIONS,
+  BEFORE_KAFKA_4,
+  contentsOf,
+  LATEST,
+  PASSWORD,
+  ROUNDS,
+  SERVICE,
+  sourceOf,
+  VERSIONS,
+  type Round,
+} from './source.ts';
 
 type Endings = Readonly<Record<string, string>>;
 
-interface OfSource {
+/** An export, and how the actions have ended after it. */
+interface OfRound {
   readonly file: string;
   readonly endings: Endings;
 }
 
+interface OfSource extends Record<Round, OfRound> {
+  /** Of a new cluster of the latest release with the same properties. */
+  readonly upgraded?: Endings;
+}
+
+const RECORDED_SEEDS = '1-6';
 const { values: flags } = parseArgs({
   options: {
     live: { type: 'boolean' },
     record: { type: 'boolean' },
     show: { type: 'boolean' },
-    seeds: { type: 'string', default: '1-3' },
+    seeds: { type: 'string', default: RECORDED_SEEDS },
+    all: { type: 'boolean' },
   },
 });
 const MAIN = join(repository, 'dist/cli/main.js');
 const run = promisify(execFile);
-const ottla = (cwd: string, line: string): Promise<{ stdout: string; stderr: string }> =>
-  run(process.execPath, [MAIN, ...line.split(' ')], { cwd });
+const ottla = (cwd: string, line: string, ...words: string[]): PromiseWithChild<{ stdout: string; stderr: string }> =>
+  run(process.execPath, [MAIN, ...line.split(' '), ...words], { cwd });
 
 const classPath = await compiledJava([join(import.meta.dirname, 'Actions.java')]);
 const { python } = await confluentPython();
 
-/** Without times, offsets, the order of a hash set, and a hint that Kafka 3.9 does not have. */
+/** Without times, offsets, the order of a hash set, and the wording that differs between releases: Ottla has that of the latest. */
 const comparable = (line: string): string =>
   line
     .replace(/-?\d{13,}|offset \d+/g, 'N')
-    .replace(/ or some brokers have .* cordoned/, '')
+    .replace(/(?<=^InvalidReplicationFactorException: ).*/, (text) => [...new Set(text.match(/\d+/g))].join())
+    .replace(/\.$/, '')
     .replace(/(?<=mechanisms are \[).*(?=])/, (names) => names.split(', ').sort().join(', '))
     .trim();
 
+/** Java's client also reads these configs. */
+const DESCRIBED = { broker: brokerRules, 'own.drawn': topicRules };
+
 /** @param folder has client.properties and librdkafka.conf */
-async function endingsAt(folder: string): Promise<Endings> {
+async function endingsAt(folder: string, round: Round): Promise<Endings> {
+  const describing = Object.fromEntries(Object.keys(DESCRIBED).map((name) => [name, `describe ${name}`]));
   const clients = {
-    java: javaCommand(classPath, 'Actions', [join(folder, 'client.properties')], 'OFF'),
-    librdkafka: { command: python, args: [join(import.meta.dirname, 'actions.py'), join(folder, 'librdkafka.conf')] },
+    java: {
+      ...javaCommand(classPath, 'Actions', [join(folder, 'client.properties')], 'OFF'),
+      actions: { ...ACTIONS, ...describing },
+    },
+    librdkafka: {
+      command: python,
+      args: [join(import.meta.dirname, 'actions.py'), join(folder, 'librdkafka.conf')],
+      actions: ACTIONS,
+    },
   };
-  const all = Object.entries(clients).map(async ([client, { command, args }]) => {
-    const actions = Object.values(ACTIONS).map((words) => words.replace('%', client));
-    const { stdout } = await run(command, [...args, ...actions], { timeout: 180_000 });
+  const all = Object.entries(clients).map(async ([client, { command, args, actions }]) => {
+    const words = Object.values(actions).map((each) => each.replace('%', `${client}.${round}`));
+    const { stdout } = await run(command, [...args, ...words], { timeout: 300_000 });
     const lines = [...stdout.matchAll(/^ended (.*)/gm)].map(([, line = '']) => line);
-    equal(lines.length, actions.length, stdout);
-    return Object.keys(ACTIONS).map((name, at) => [`${client}, ${name}`, lines[at] ?? ''] as const);
+    equal(lines.length, words.length, stdout);
+    return Object.keys(actions).map((name, at) => [`${client}, ${name}`, lines[at] ?? ''] as const);
   });
   return Object.fromEntries((await Promise.all(all)).flat());
+}
+
+/** With one ending for each config of the release that affects clients, in place of all configs. */
+function withConfigs(endings: Endings, release: string): Endings {
+  const all = new Map(Object.entries(endings));
+  for (const [resource, rulesOf] of Object.entries(DESCRIBED)) {
+    const line = all.get(`java, ${resource}`) ?? '';
+    match(line, /^ok /);
+    all.delete(`java, ${resource}`);
+    const entries = line.slice('ok '.length).split('\t');
+    for (const { name } of rulesOf(release))
+      all.set(`${name} of ${resource}`, entries.find((each) => each.startsWith(`${name}=`)) ?? 'not listed');
+  }
+  return Object.fromEntries(all);
 }
 
 function writeSettings(folder: string, address: string, mechanism: string, user: string, password: string): void {
@@ -83,78 +129,82 @@ createServer(({ url }, response) =>
   .unref();
 const REGISTRY = `--schema-registry http://127.0.0.1:${registryPort}`;
 
-async function ofApache(release: string, seed: number, folder: string): Promise<OfSource> {
-  const [port, controller, mechanisms] = [await freePort(), await freePort(), mechanismsOf(seed)];
-  const listeners = `PLAINTEXT://127.0.0.1:${PORT},CLIENTS://127.0.0.1:${port}`;
-  const scram = 'org.apache.kafka.common.security.scram.ScramLoginModule required;';
-  process.env['KAFKA_VERSION'] = release;
-  process.env['KAFKA_JVM_OPTIONS'] = '-XX:+UseSerialGC -XX:TieredStopAtLevel=1';
-  const source = await Broker.start('apache', {
-    listeners: `${listeners},CONTROLLER://127.0.0.1:${controller}`,
-    'advertised.listeners': listeners,
-    'controller.quorum.voters': `1@127.0.0.1:${controller}`,
-    'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,CLIENTS:SASL_PLAINTEXT',
-    'listener.name.clients.sasl.enabled.mechanisms': mechanisms.join(),
-    'listener.name.clients.plain.sasl.jaas.config': `org.apache.kafka.common.security.plain.PlainLoginModule required user_admin="${PASSWORD}" user_${SERVICE}="${PASSWORD}";`,
-    'listener.name.clients.scram-sha-256.sasl.jaas.config': scram,
-    'listener.name.clients.scram-sha-512.sasl.jaas.config': scram,
-    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-    'super.users': 'User:ANONYMOUS;User:admin',
-    ...rulesOf(seed),
-  });
-  try {
-    const signIn = (user: string): void =>
-      writeSettings(folder, `127.0.0.1:${port}`, mechanisms[0] ?? '', user, PASSWORD);
-    writeFileSync(join(folder, 'source.json'), JSON.stringify(CONTENTS));
-    await ottla(folder, `apply source.json --execute -b ${source.address}`);
-    await eventually(() => ottla(folder, `apply source.json -b ${source.address}`), 30_000);
-    signIn(SERVICE);
-    match(
-      (await ottla(folder, `export -F client.properties ${REGISTRY}`)).stderr,
-      /Unknown.*auto\.create\.topics\.enable/,
-    );
+const releaseOf = (version: string): string => version.replace(/\.\d+$/, '');
+
+/** Starts Apache Kafka, and exports it before each of these rounds. */
+async function roundsAt(seed: number, version: string, rounds: readonly Round[], folder: string): Promise<OfRound[]> {
+  const source = { ...sourceOf(seed), version };
+  const { broker, topic } = drawnConfigs(seed, releaseOf(sourceOf(seed).version));
+  // Without it, a single broker has no groups.
+  const needed: Configs = source.brokers === 1 ? { 'offsets.topic.replication.factor': '1' } : {};
+  await using cluster = await apacheCluster(source, { ...needed, ...broker });
+  const signIn = (user: string): void =>
+    writeSettings(folder, cluster.address, source.mechanisms[0] ?? '', user, PASSWORD);
+  // A later release refuses a new topic with a config that it has removed.
+  const kept = topicRules(releaseOf(version)).flatMap(({ name }) => (name in topic ? [[name, topic[name]]] : []));
+  writeFileSync(join(folder, 'source.json'), JSON.stringify(contentsOf(source, Object.fromEntries(kept) as Configs)));
+  await eventually(() => ottla(folder, `apply source.json --execute -b ${cluster.openAddress}`), 60_000);
+  await eventually(() => ottla(folder, `apply source.json -b ${cluster.openAddress}`), 60_000);
+  const results: OfRound[] = [];
+  for (const round of rounds) {
     signIn('admin');
     writeFileSync(join(folder, 'ottla.yaml'), 'cluster:\n  port: auto\n');
     const { stderr } = await ottla(folder, `export ottla.yaml -F client.properties ${REGISTRY}`);
     if (flags.show) console.log(stderr);
     await ottla(folder, 'apply ottla.yaml -F client.properties');
     signIn(SERVICE);
-    return { file: readFileSync(join(folder, 'ottla.yaml'), 'utf8'), endings: await endingsAt(folder) };
-  } finally {
-    source.abandon();
+    results.push({ file: readFileSync(join(folder, 'ottla.yaml'), 'utf8'), endings: await endingsAt(folder, round) });
   }
+  match((await ottla(folder, `export -F client.properties ${REGISTRY}`)).stderr, /Unknown.*the ACLs/);
+  return results;
 }
 
+async function ofApache(seed: number, folder: string): Promise<OfSource> {
+  const { version } = sourceOf(seed);
+  const [first, second] = (await roundsAt(seed, version, ROUNDS, folder)) as [OfRound, OfRound];
+  const [upgraded] = version === BEFORE_KAFKA_4 ? await roundsAt(seed, LATEST, ['new'], folder) : [];
+  return { new: first, used: second, ...(upgraded && { upgraded: upgraded.endings }) };
+}
+
+type Start = (folder: string, round: Round) => Promise<Endings>;
+
+/** @param options of `ottla run` */
+const inRun =
+  (...options: string[]): Start =>
+  async (folder, round) => {
+    // The command tells its settings, and ends when the actions have ended.
+    const [told, done] = [join(folder, 'told'), join(folder, 'done')];
+    const script = 'echo "$OTTLA_COMMAND_CONFIG" > told.new; mv told.new told; until [ -e done ]; do sleep 0.5; done';
+    const running = ottla(folder, `run --user ${SERVICE}`, ...options, '--', 'sh', '-c', script);
+    killAtExit(running.child);
+    let hasEnded = false;
+    const ended = running.catch(String).finally(() => (hasEnded = true));
+    try {
+      await until(() => hasEnded || existsSync(told), 'the command has started', 180_000, 100);
+      if (hasEnded) throw new Error(`ottla run has not started its command: ${JSON.stringify(await ended)}`);
+      return await endingsAt(dirname(readFileSync(told, 'utf8')), round);
+    } finally {
+      writeFileSync(done, '');
+      await running;
+    }
+  };
+
 /** The ways to start from `ottla.yaml` in a folder. */
-const STARTS: Readonly<Record<string, (folder: string) => Promise<Endings>>> = {
-  async 'ottla start'(folder) {
+const STARTS: Readonly<Record<string, Start>> = {
+  async 'ottla start'(folder, round) {
     await ottla(folder, `start -d --user ${SERVICE}`);
     try {
       const asAdmin = '-F ottla-security/admin.properties';
       await ottla(folder, `apply ottla.yaml ${asAdmin}`);
       const again = await ottla(folder, `export ${asAdmin}`);
       equal(again.stdout, readFileSync(join(folder, 'ottla.yaml'), 'utf8').replace('  port: auto\n', ''));
-      return await endingsAt(join(folder, 'ottla-security'));
+      return await endingsAt(join(folder, 'ottla-security'), round);
     } finally {
       await ottla(folder, 'stop');
     }
   },
-  async 'ottla run'(folder) {
-    const words = ['run', '--user', SERVICE, '--', 'sh', '-c', 'echo "$OTTLA_COMMAND_CONFIG"; cat'];
-    const child = killAtExit(
-      spawn(process.execPath, [MAIN, ...words], { cwd: folder, stdio: ['pipe', 'pipe', 'ignore'] }),
-    );
-    const ended = once(child, 'close');
-    try {
-      for await (const line of createInterface({ input: child.stdout })) return await endingsAt(dirname(line));
-      throw new Error('ottla run has not started its command');
-    } finally {
-      child.stdin.end();
-      child.stdout.resume();
-      await ended;
-    }
-  },
-  async startBroker(folder) {
+  'ottla run': inRun(),
+  async startBroker(folder, round) {
     const { startBroker } = (await import(
       join(repository, 'dist/testing/index.js')
     )) as typeof import('../../../src/test-kit/index.ts');
@@ -162,40 +212,72 @@ const STARTS: Readonly<Record<string, (folder: string) => Promise<Endings>>> = {
     ok(broker.security);
     const { mechanism, username, password } = broker.security;
     writeSettings(folder, broker.bootstrapServers, mechanism.toUpperCase(), username, password);
-    return await endingsAt(folder);
+    return await endingsAt(folder, round);
   },
 };
 
+/** The check of a seed without `--all`: 0 for the new cluster, 1 for the used one, 2 for the upgrade. */
+const BY_DEFAULT: Readonly<Record<number, number>> = { 1: 1, 4: 0, 5: 2, 6: 0 };
+
 const tally = new Tally('rules');
-const recordings = { '4.4.0': new Recording<OfSource>('rules'), '3.9.1': new Recording<OfSource>('rules', '3.9.1') };
+const recordings = new Map(VERSIONS.map((version) => [version, new Recording<OfSource>('rules', version)]));
 const [first = 1, last = first] = flags.seeds.split('-').map(Number);
 const seeds = Array.from({ length: last - first + 1 }, (_, at) => first + at);
+const isLive = flags.live ?? flags.record ?? false;
 
-async function compare(seed: number): Promise<void> {
-  const release = seed % 2 === 1 ? '4.4.0' : '3.9.1';
-  const [way, start] = Object.entries(STARTS)[(seed - 1) % 3] as [string, (typeof STARTS)[string]];
+async function inFolder<T>(work: (folder: string) => Promise<T>): Promise<T> {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-rules-'));
-  await tally.check(`seed ${seed}: each action ends as with Apache Kafka ${release}, after ${way}`, async () => {
-    const [recording, name] = [recordings[release], `seed ${seed}`];
-    const { file, endings } =
-      (flags.live ?? flags.record) ? recording.add(name, await ofApache(release, seed, folder)) : recording.get(name);
-    if (flags.show) console.log(file.replace(/^topics:.*/ms, ''), endings);
-    match(file, new RegExp(`as: "${release.slice(0, 3)}"`));
-    match(endings['java, a topic without the right to write'] ?? '', /^TopicAuthorizationException/);
-    writeFileSync(join(folder, 'ottla.yaml'), file);
-    const ofOttla = await start(folder);
-    const differing = Object.keys(endings).filter(
-      (action) => comparable(ofOttla[action] ?? '') !== comparable(endings[action] ?? ''),
-    );
-    for (const action of differing)
-      console.log(`${action}\n  Apache Kafka: ${endings[action]}\n  Ottla: ${ofOttla[action]}`);
-    deepEqual([differing, Object.keys(ofOttla)], [[], Object.keys(endings)]);
-  });
-  rmSync(folder, { recursive: true, force: true });
+  try {
+    return await work(folder);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
 }
 
-// Most of the time of a seed is the wait for a missing topic.
-if (flags.live ?? flags.record) for (const seed of seeds) await compare(seed);
-else await Promise.all(seeds.map(compare));
-if (flags.record) for (const recording of Object.values(recordings)) recording.save();
+/** @param release that of the endings */
+async function compare({ file, endings }: OfRound, release: string, start: Start, round: Round): Promise<void> {
+  if (flags.show) console.log(file, withConfigs(endings, release));
+  match(endings['java, a topic without the right to write'] ?? '', /^TopicAuthorizationException/);
+  const ofApache = withConfigs(endings, release);
+  const ofOttla = await inFolder(async (folder) => {
+    writeFileSync(join(folder, 'ottla.yaml'), file);
+    return withConfigs(await start(folder, round), release);
+  });
+  const isUpgrade = !file.includes(`as: "${release}"`);
+  const differing = Object.keys(ofApache)
+    .filter((action) => !(isUpgrade && OF_SHARE_STATE.test(action)))
+    .filter((action) => comparable(ofOttla[action] ?? '') !== comparable(ofApache[action] ?? ''));
+  for (const action of differing)
+    console.log(`${action}\n  Apache Kafka: ${ofApache[action]}\n  Ottla: ${ofOttla[action]}`);
+  deepEqual([differing, Object.keys(ofOttla).sort()], [[], Object.keys(ofApache).sort()]);
+}
+
+async function checkSeed(seed: number): Promise<void> {
+  const { version, brokers } = sourceOf(seed);
+  const recording = recordings.get(version) as Recording<OfSource>;
+  const name = `seed ${seed}`;
+  const title = `${name}, Apache Kafka ${version} with ${counted(brokers, 'broker')}`;
+  const source = isLive ? recording.add(name, await inFolder((folder) => ofApache(seed, folder))) : recording.get(name);
+  if (flags.record) recording.save(flags.seeds === RECORDED_SEEDS);
+  const release = releaseOf(version);
+  const checks: Record<string, () => Promise<void>> = {};
+  for (const [at, round] of ROUNDS.entries()) {
+    const [way, start] = Object.entries(STARTS)[(seed + at) % 3] as [string, Start];
+    checks[`each action ends as on the ${round} cluster, after ${way}`] = async () => {
+      match(source[round].file, new RegExp(`as: "${release}"`));
+      await compare(source[round], release, start, round);
+    };
+  }
+  const { upgraded: endings } = source;
+  const latest = releaseOf(LATEST);
+  if (endings !== undefined)
+    checks[`the cell ${latest} ends as Apache Kafka ${LATEST} with the same properties`] = () =>
+      compare({ file: source.new.file, endings }, latest, inRun('--matrix', `as=${latest}`), 'new');
+  for (const [at, [what, check]] of Object.entries(checks).entries())
+    if (isLive || flags.all || at === BY_DEFAULT[seed]) await tally.check(`${title}: ${what}`, check);
+}
+
+// Most of the time of a check is the wait for a missing topic. With more at once, clients time out on a busy machine.
+const slots = new Slots(isLive ? 1 : 2);
+await Promise.all(seeds.map((seed) => slots.run(() => checkSeed(seed))));
 tally.close();

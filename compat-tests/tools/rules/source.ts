@@ -1,54 +1,45 @@
 /** A team's Apache Kafka: its rules, its contents, and what its service tries. */
-import { createHash } from 'node:crypto';
+import { DAY, HOUR, MINUTE, type Configs } from './drawn-configs.ts';
 
 export const SERVICE = 'billing';
 export const PASSWORD = 'of-the-source';
 
-const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
-
-/** A seed takes one value of each config, or its default. */
-const RULES: Readonly<Record<string, readonly (string | number | boolean)[]>> = {
-  'auto.create.topics.enable': [false, false, false],
-  'delete.topic.enable': [false],
-  'num.partitions': [3, 6],
-  'default.replication.factor': [2],
-  'min.insync.replicas': [2],
-  'message.max.bytes': [10_000, 100_000, 500_000],
-  'log.message.timestamp.before.max.ms': [HOUR, DAY, DAY],
-  'log.message.timestamp.after.max.ms': [MINUTE, DAY],
-  'log.message.timestamp.type': ['CreateTime', 'CreateTime', 'LogAppendTime'],
-  'log.cleanup.policy': ['compact', 'compact,delete'],
-  'log.retention.hours': [24, 720],
-  'compression.type': ['zstd', 'gzip'],
-  'group.min.session.timeout.ms': [10_000, 20_000],
-  'group.max.session.timeout.ms': [50_000, 5 * MINUTE],
-  'group.initial.rebalance.delay.ms': [100, 500],
-  'group.coordinator.rebalance.protocols': ['classic'],
-  'offset.metadata.max.bytes': [100, 1_000],
-  'transaction.max.timeout.ms': [20_000, MINUTE],
-  'num.io.threads': [2, 4],
-};
-
-const MECHANISMS = ['SCRAM-SHA-512', 'PLAIN', 'SCRAM-SHA-256,SCRAM-SHA-512', 'PLAIN,SCRAM-SHA-256'];
-
-export const mechanismsOf = (seed: number): string[] => MECHANISMS[(seed - 1) % MECHANISMS.length]?.split(',') ?? [];
-
-export function rulesOf(seed: number): Record<string, string> {
-  return Object.fromEntries(
-    Object.entries(RULES).flatMap(([name, values]) => {
-      const value =
-        values[createHash('sha256').update(`${seed} ${name}`).digest().readUInt16BE() % (values.length + 1)];
-      return value === undefined ? [] : [[name, String(value)]];
-    }),
-  );
+export interface Source {
+  readonly version: string;
+  readonly brokers: number;
+  readonly mechanisms: readonly string[];
 }
 
-const topic = (name: string, config = {}): object => ({ name, partitions: 1, replicationFactor: 1, config });
+export const [LATEST, BEFORE_KAFKA_4] = ['4.4.0', '3.9.1'];
+export const VERSIONS = [LATEST, BEFORE_KAFKA_4, '2.8.2'];
+const MECHANISMS = ['SCRAM-SHA-512', 'PLAIN', 'SCRAM-SHA-256,SCRAM-SHA-512', 'PLAIN,SCRAM-SHA-256'];
 
-export const CONTENTS = {
+/** Six seeds in a row have each release with one broker and with three. */
+export const sourceOf = (seed: number): Source => ({
+  version: VERSIONS[(seed - 1) % VERSIONS.length] ?? '',
+  brokers: seed % 2 === 1 ? 1 : 3,
+  mechanisms: MECHANISMS[(seed - 1) % MECHANISMS.length]?.split(',') ?? [],
+});
+
+/** A cluster is new until the first round of actions. Each round has its own groups and new topics. */
+export const ROUNDS = ['new', 'used'] as const;
+export type Round = (typeof ROUNDS)[number];
+
+const topic = (name: string, config = {}, replicationFactor = 1): object => ({
+  name,
+  partitions: 1,
+  replicationFactor,
+  config,
+});
+
+/** @param drawn the configs of one topic */
+export const contentsOf = ({ brokers }: Source, drawn: Configs): object => ({
   topics: [
-    ...['own.orders', 'own.java.old', 'own.librdkafka.old', 'payroll'].map((name) => topic(name)),
+    topic('own.orders', {}, brokers),
+    topic('own.drawn', drawn, brokers),
     topic('own.safe', { 'min.insync.replicas': 2 }),
+    topic('payroll'),
+    ...ROUNDS.flatMap((round) => [topic(`own.java.${round}.old`), topic(`own.librdkafka.${round}.old`)]),
   ],
   users: { admin: PASSWORD, [SERVICE]: PASSWORD },
   acls: [
@@ -59,13 +50,13 @@ export const CONTENTS = {
       prefixed: true,
     })),
     { principal: SERVICE, operations: ['Describe'], topic: 'payroll' },
+    { principal: SERVICE, operations: ['DescribeConfigs'], cluster: true },
   ],
-};
+});
 
-/** The words of each action, by its name. Both clients read them, and put their name in place of `%`. */
+/** The words of each action, by its name. Both clients read them, and put their name and the round in place of `%`. */
 export const ACTIONS: Readonly<Record<string, string>> = {
   'a small record': 'produce own.orders 10 0 key',
-  'a missing topic': 'produce own.%.missing 10 0 key',
   'a record of 50 kB': 'produce own.orders 50000 0 key',
   'a record of 200 kB': 'produce own.orders 200000 0 key',
   'a record of 900 kB': 'produce own.orders 900000 0 key',
@@ -74,6 +65,13 @@ export const ACTIONS: Readonly<Record<string, string>> = {
   'a record for ten minutes from now': `produce own.orders 10 ${10 * MINUTE} key`,
   'a record for two hours from now': `produce own.orders 10 ${2 * HOUR} key`,
   'a record without a key': 'produce own.orders 10 0 none',
+  'a record of 200 kB for the drawn topic': 'produce own.drawn 200000 0 key',
+  'a record from two hours ago for the drawn topic': `produce own.drawn 10 ${-2 * HOUR} key`,
+  'a record from three days ago for the drawn topic': `produce own.drawn 10 ${-3 * DAY} key`,
+  'a record for two hours from now for the drawn topic': `produce own.drawn 10 ${2 * HOUR} key`,
+  'a record without a key for the drawn topic': 'produce own.drawn 10 0 none',
+  // Not among the first, because a cold JVM can use up its time limit.
+  'a missing topic': 'produce own.%.missing 10 0 key',
   'a topic that wants two replicas in sync': 'produce own.safe 10 0 key',
   'a topic without the right to write': 'produce payroll 10 0 key',
   'a new topic with the defaults': 'create own.%.new -1',
