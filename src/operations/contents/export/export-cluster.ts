@@ -94,6 +94,10 @@ export async function exportCluster(source: SchemaSource & RulesSource, options:
     acls: [...kept, ...exportedAcls(others, note)],
     quotas: await exportedQuotas(client, note),
   };
+  if (cluster.signIn !== undefined && cluster.signIn !== 'tls' && Object.keys(settings.schemas).length > 0)
+    note(
+      "Not copied: who may use the schema registry. That of a start has the sign-in of its brokers, and applies a topic's ACLs to its subjects.",
+    );
   if (cluster.acls === true && cluster.user === undefined)
     note('Clients of a start are a super user. To meet the ACLs, name your service in cluster.user, or with --user.');
   else if (
