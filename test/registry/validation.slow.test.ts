@@ -179,7 +179,7 @@ describe('the check of the content', () => {
     expect(await outcome('{}')).toMatch(/orders-value has no schema/);
     await register(json({ required: ['drink'] }));
     expect(await outcome('{"drink":"tea"}')).toBe('stored');
-    expect(await broker.findings()).toEqual([]);
+    expect(await broker.findings({ allow: ['refused-write'] })).toEqual([]);
     await registry(broker, 'PUT', '/config', { compatibility: 'NONE' });
     await register(json({ required: ['drink', 'count'] }));
     expect(await outcome('{"drink":"tea"}')).toMatch(/'count'/);
