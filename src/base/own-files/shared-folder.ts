@@ -14,6 +14,11 @@ const LOG_NAME = /\.log(\.1)?$/;
 
 type Files = Readonly<Record<string, string>>;
 
+interface Options extends WriteOptions {
+  /** The flag that names the folder, for a refusal. */
+  readonly flag?: string;
+}
+
 const checksumOf = (content: string | Buffer): string =>
   process.getBuiltinModule('node:crypto').hash('sha256', content);
 
@@ -25,16 +30,16 @@ export class SharedFolder {
   /** The name of the list. */
   static readonly LIST: string = LIST;
   readonly path: string;
-  readonly #options: WriteOptions;
+  readonly #options: Options;
 
-  constructor(path: string, options: WriteOptions = {}) {
+  constructor(path: string, options: Options = {}) {
     this.path = path;
     this.#options = options;
   }
 
   folder(name: string): SharedFolder {
     const path = join(this.path, name);
-    if (isLink(path) || fs.info(path)?.isDirectory === false) refuse(path);
+    if (isLink(path) || fs.info(path)?.isDirectory === false) this.#refuse(path);
     return new SharedFolder(path, this.#options);
   }
 
@@ -120,7 +125,9 @@ export class SharedFolder {
   /** Undefined if there is no such file. */
   #currentLine(name: string, lines: readonly string[]): string | undefined {
     const path = join(this.path, name);
-    return isLink(path) || fs.info(path) !== undefined ? (this.#listedLine(name, lines) ?? refuse(path)) : undefined;
+    return isLink(path) || fs.info(path) !== undefined
+      ? (this.#listedLine(name, lines) ?? this.#refuse(path))
+      : undefined;
   }
 
   #listedLine(name: string, lines: readonly string[]): string | undefined {
@@ -135,7 +142,14 @@ export class SharedFolder {
   #readList(): string[] {
     const path = join(this.path, LIST);
     const text = isLink(path) ? '' : (readFileIfThere(fs, path)?.toString() ?? LIST_HEAD);
-    return text.startsWith(LIST_HEAD) ? text.slice(LIST_HEAD.length).split('\n').filter(Boolean) : refuse(path);
+    return text.startsWith(LIST_HEAD) ? text.slice(LIST_HEAD.length).split('\n').filter(Boolean) : this.#refuse(path);
+  }
+
+  #refuse(path: string): never {
+    const { flag } = this.#options;
+    throw new ForeignFileError(
+      `Ottla needs the name ${path}, but has not written that file, or it was changed since: move it away, or choose another folder${flag === undefined ? '' : ` with ${flag}`}`,
+    );
   }
 
   #writeList(lines: readonly string[]): void {
@@ -146,9 +160,3 @@ export class SharedFolder {
 }
 
 const nameIn = (line: string): string => line.slice(line.indexOf(' ') + 1);
-
-function refuse(path: string): never {
-  throw new ForeignFileError(
-    `Ottla needs the name ${path}, but has not written that file, or it was changed since: move it away, or choose another folder`,
-  );
-}

@@ -45,7 +45,8 @@ export interface StoredClients extends SignInMethod, Pick<ClientAddresses, 'boot
 
 const SECRET_PROPERTIES = ['password', 'key', 'token', 'passwordKey'];
 
-export const privateFiles = (path: string): SharedFolder => new SharedFolder(path, { isPrivate: true });
+export const privateFiles = (path: string): SharedFolder =>
+  new SharedFolder(path, { isPrivate: true, flag: '--secure' });
 
 /** Undefined if the folder has no settings that this user can read. */
 export function readStoredClients(folder: string): StoredClients | undefined {

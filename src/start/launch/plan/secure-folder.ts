@@ -190,7 +190,7 @@ export async function readSecureFolder(
           { name: '--secure', message: `--secure would overwrite ${file}: start again to use it` },
         ]);
       if (formerFiles.length > 0) files.adopt(formerFiles.splice(0));
-      new SharedFolder(folder, { isPrivate: true, syncs: true }).write(made?.files ?? {});
+      new SharedFolder(folder, { isPrivate: true, syncs: true, flag: '--secure' }).write(made?.files ?? {});
       made = undefined;
       ignoreInGit(folder);
     },
