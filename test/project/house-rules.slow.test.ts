@@ -59,14 +59,15 @@ const LAYERS: Readonly<Record<string, number>> = {
   image: 11,
   contents: 11,
   project: 12,
-  compose: 12,
+  container: 12,
+  compose: 13,
   'kafka-scripts': 13,
-  launch: 13,
-  observing: 14,
-  'test-kit': 15,
-  hunt: 16,
-  containers: 16,
-  cli: 17,
+  launch: 14,
+  observing: 15,
+  'test-kit': 16,
+  hunt: 17,
+  'docker-api': 17,
+  cli: 18,
 };
 
 /** Globals that only these modules may use. */
@@ -82,9 +83,9 @@ const BUILTINS: Readonly<Record<string, readonly string[]>> = {
   'node:fs/promises': ['base'],
   'node:timers': ['base'],
   'node:timers/promises': ['base'],
-  'node:net': ['authentication', 'base', 'containers', 'http', 'hunt', 'managed-etcd', 'network', 'server'],
+  'node:net': ['authentication', 'base', 'docker-api', 'http', 'hunt', 'managed-etcd', 'network', 'server'],
   'node:tls': ['authentication'],
-  'node:http': ['base', 'containers', 'http', 'quorum-store'],
+  'node:http': ['base', 'docker-api', 'http', 'quorum-store'],
 };
 
 /** Functions of node:crypto, Web Crypto and node:process. They are found by name, however they are imported. */
@@ -121,7 +122,18 @@ function circlesIn(all: readonly Edge[]): string[] {
 }
 
 /** The modules whose folders must not import each other. */
-const LAYERED_INSIDE = ['contents', 'observing', 'test-kit', 'hunt', 'admin', 'launch', 'compose', 'containers', 'cli'];
+const LAYERED_INSIDE = [
+  'contents',
+  'observing',
+  'test-kit',
+  'hunt',
+  'admin',
+  'launch',
+  'container',
+  'compose',
+  'docker-api',
+  'cli',
+];
 
 /** The files beside a module's entry file count as one folder. */
 const folderCircles = (sources: readonly Source[]): string[] =>

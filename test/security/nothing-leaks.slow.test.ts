@@ -147,7 +147,7 @@ const PORTS = {
 /** No setting opens these to another machine. */
 const LOOPBACK_PORTS = [
   'security/authentication/certificates/token-issuer.ts',
-  'start/containers/hosted/redpanda-admin.ts',
+  'start/docker-api/hosted/redpanda-admin.ts',
 ];
 
 test('the tables have every HTTP port', () => {

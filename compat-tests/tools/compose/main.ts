@@ -6,7 +6,7 @@ import { dirname, join, posix } from 'node:path';
 import { parseArgs } from 'node:util';
 import { SeededRandom } from '../../../src/base/index.ts';
 import { readProject } from '../../../src/start/compose/file/compose-file.ts';
-import type { Mount } from '../../../src/start/compose/file/definition.ts';
+import type { Mount } from '../../../src/start/container/index.ts';
 import type { Service } from '../../../src/start/compose/file/service.ts';
 import { Tally } from '../../support/tally.ts';
 import { dockerCompose } from '../../support/toolchain.ts';

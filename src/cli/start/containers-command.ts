@@ -11,5 +11,5 @@ export const containersCommand = (): Command =>
     .option('--kafka-image <name>', '', BUILT_IMAGE)
     .option('--evidence <folder>')
     .action(async (flags: { kafkaImage: string }) =>
-      (await import('../../start/containers/index.ts')).serveContainers({ ...flags, testKit }),
+      (await import('../../start/docker-api/index.ts')).serveContainers({ ...flags, testKit }),
     );

@@ -2,17 +2,12 @@
 import { basename, join } from 'node:path';
 import { diskFileSystem } from '../../base/index.ts';
 import { identityOf } from '../../storage/index.ts';
+import type { PlannedCluster } from '../container/index.ts';
 import { thisContainer } from '../image/index.ts';
 import { CONTROLLER_ID, isAccessible, serviceFolder, serviceFoldersIn } from '../settings/index.ts';
 import type { Project } from './file/compose-file.ts';
-import type { Mount } from './file/definition.ts';
 
-export interface StoredBroker {
-  readonly service: string;
-  readonly nodeId: number;
-  /** What is mounted at its data. */
-  readonly mount: Mount | undefined;
-}
+type StoredBroker = Omit<PlannedCluster['brokers'][number], 'configs'>;
 
 /** In the folder of the compose file. */
 const VOLUMES_FOLDER = 'ottla-volumes';

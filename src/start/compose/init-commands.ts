@@ -1,11 +1,18 @@
 /** Finds the commands of a compose file that prepare Kafka. */
-import { isAwaited, inStartOrder } from './file/dependencies.ts';
-import { isBroker, roleOf } from './images.ts';
+import {
+  initScriptsOf,
+  isBroker,
+  mainCommand,
+  mainTrace,
+  mountedText,
+  refusedLine,
+  roleOf,
+  traceOf,
+  type Trace,
+} from '../container/index.ts';
+import { inStartOrder, isAwaited } from './file/dependencies.ts';
+import type { Service } from './file/service.ts';
 import { CHANGES, type InitCommand } from './init-containers.ts';
-import { mainCommand, mainTrace, traceOf } from './programs.ts';
-import { initScriptsOf } from './service-broker.ts';
-import type { Trace } from './file/calls.ts';
-import { mountedText, type Service } from './file/service.ts';
 
 export const changesKafka = ({ hasAdminProgram, hasRecords }: Trace): boolean => hasAdminProgram || hasRecords;
 
@@ -35,3 +42,14 @@ export async function initCommandsIn(services: readonly Service[]): Promise<Init
   const ordered = inStartOrder([...services.filter((each) => mainTrace(each).hasAdminProgram), ...services]);
   return (await Promise.all(ordered.map((each) => initCommandsOf(each, services, hasRegistry)))).flat();
 }
+
+export const withTraces = (services: readonly Service[]): Promise<Service[]> =>
+  Promise.all(
+    services.map(async (each) => {
+      const trace = await traceOf(each, mainCommand(each));
+      const doubts = [trace.server?.doubt ?? []]
+        .flat()
+        .map((doubt) => `${refusedLine(doubt)}, so the settings of its server are unknown. Give them as variables`);
+      return { ...each, trace, problems: [...each.problems, ...doubts] };
+    }),
+  );

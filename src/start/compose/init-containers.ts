@@ -1,11 +1,25 @@
 /** Gives the clusters the topics, configs, users, ACLs, records and schemas that the commands of a compose file would create. */
-import { isLoopback } from '../../base/index.ts';
+import {
+  ADDRESS_FLAGS,
+  OTHER_PRODUCER,
+  refusedLine,
+  REHEARSAL,
+  runCommand,
+  runProgram,
+  shortened,
+  UNKNOWN,
+  valuesOf,
+  withoutConnection,
+  type Answer,
+  type Call,
+  type Network,
+  type PlannedCluster,
+  type ReachedCluster,
+} from '../container/index.ts';
 import { refuse } from '../image/index.ts';
 import type { ContentsTarget, ScriptResult } from '../settings/index.ts';
-import { hostsIn, knownAnswer, OTHER_PRODUCER, refusedLine, runCommand, shortened, valuesOf } from './programs.ts';
-import { translateRpk, type RpkCommand } from './rpk.ts';
-import { UNKNOWN, type Answer, type Call } from './file/calls.ts';
-import { fileWith, type Service } from './file/service.ts';
+import type { Service } from './file/service.ts';
+import { reaches, type Addresses } from './network.ts';
 
 /** The command of an init container or of a broker, a hook, or a health check. */
 export interface InitCommand {
@@ -21,11 +35,10 @@ export interface InitTarget extends Pick<ContentsTarget, 'schemaRegistry'> {
   readonly runScript: (name: string, args: readonly string[], input?: Buffer) => Promise<ScriptResult>;
 }
 
-export interface InitCluster extends InitTarget {
+export interface InitCluster extends InitTarget, Pick<PlannedCluster, 'registry'> {
   /** Its brokers and its ZooKeeper. */
   readonly members: readonly Service[];
-  /** The service that has its registry, and the ports of that. */
-  readonly registry: { readonly service: Service; readonly ports: readonly number[] } | undefined;
+  readonly brokerCount: number;
   /** Gets the topics that the commands ask for. */
   readonly topics: Set<string>;
 }
@@ -33,21 +46,6 @@ export interface InitCluster extends InitTarget {
 const MAX_LINES_OF_COMMAND = 10;
 const KAFKA_SCRIPT =
   /^kafka-(topics|configs|acls|console-producer|broker-api-versions|cluster|metadata-quorum|consumer-groups|get-offsets|features)$/;
-const ADDRESS_FLAGS = [
-  '--bootstrap-server',
-  '--bootstrap-controller',
-  '--broker-list',
-  '--zookeeper',
-  '--authorizer-properties',
-];
-const CONNECTION_FLAGS = [
-  ...ADDRESS_FLAGS,
-  '--command-config',
-  '--producer.config',
-  '--authorizer',
-  '--zk-tls-config-file',
-];
-const FILE_FLAG = /^--(.*-file|reader-config)$/;
 export const CHANGES = /^(--(create|alter|add|delete|remove)|create|alter-config)$/;
 const ADVICE =
   'Put its topics, records and schemas into a file for --contents, and give the service a profile; `docker compose up` then needs --profile for it';
@@ -59,6 +57,7 @@ export const skippedLines = ({ name }: Service, lines: readonly string[]): strin
 export async function runInitCommand(
   { service, words, isAwaited }: InitCommand,
   clusters: readonly InitCluster[],
+  addresses: Addresses,
 ): Promise<string[]> {
   const notes = new Set<string>();
   /** By the command, so that a later success takes a failure back. */
@@ -86,36 +85,33 @@ export async function runInitCommand(
     return result;
   }
 
-  function clusterAt(addresses: string | undefined): InitCluster | undefined {
-    const found = clusters.find(({ members }) => reaches(service, addresses ?? 'localhost', members));
-    if (found === undefined && addresses !== undefined)
+  function clusterAt(named: string | undefined): ReachedCluster | undefined {
+    const found = clusters.find(({ members }) => reaches(service, named ?? 'localhost', members));
+    if (found === undefined && named !== undefined)
       notes.add(
-        `Not run: the commands of ${service.name} for '${addresses}', where its container finds no broker of this file`,
+        `Not run: the commands of ${service.name} for '${named}', where its container finds no broker of this file`,
       );
-    return found ?? (addresses === undefined ? clusters[0] : undefined);
+    const cluster = found ?? (named === undefined ? clusters[0] : undefined);
+    return cluster && { brokerCount: cluster.brokerCount, runScript: (...call) => run(cluster, ...call) };
   }
 
-  async function answerRpk(call: Call): Promise<Answer | undefined> {
-    const rpk = translateRpk(call.args, call.environment);
-    const cluster = rpk?.scripts.length === 0 ? clusters[0] : rpk && clusterAt(rpk.brokers);
-    if (rpk === undefined || cluster === undefined) return undefined;
-    for (const config of rpk.dropped) notes.add(`Not set: ${config} of ${service.name}, which only Redpanda has`);
-    return runRpk(rpk, call, (script, input) => run(cluster, script, input));
-  }
-
-  async function answer(call: Call): Promise<Answer | undefined> {
+  async function runClient(call: Call): Promise<Answer | undefined> {
     const { name, args } = call;
-    const known = knownAnswer(call);
-    otherProducer ??= OTHER_PRODUCER.exec([name, ...args].join(' '))?.[0];
-    if (known !== undefined || args.some((word) => word.includes(UNKNOWN))) return known;
-    if (name === 'rpk') return answerRpk(call);
-    if (/^(kcat|kafkacat)$/.test(name) && args.includes('-L'))
-      return metadataOf(clusterAt(valuesOf(args, '-b')[0] ?? ''));
     if (!KAFKA_SCRIPT.test(name)) return undefined;
     const cluster = clusterAt(valuesOf(args, ...ADDRESS_FLAGS)[0]?.replace(/^zookeeper\.connect=/, '') ?? '');
     const own = await withoutConnection(call);
-    if (cluster === undefined || own === undefined) return undefined;
-    return run(cluster, [name, ...own], name === 'kafka-console-producer' ? call.input() : undefined);
+    return own && cluster?.runScript([name, ...own], name === 'kafka-console-producer' ? call.input() : undefined);
+  }
+
+  const note: Network['note'] = (kind, text) =>
+    void (kind === 'setting' && notes.add(`Not set: ${text} of ${service.name}, which only Redpanda has`));
+  const network: Network = { ...addresses, isLive: false, request, clusterAt, runClient, note };
+
+  function answer(call: Call): Promise<Answer | undefined> {
+    otherProducer ??= OTHER_PRODUCER.exec([call.name, ...call.args].join(' '))?.[0];
+    // With an unknown argument, a wait ends at once, and a client does not run.
+    const isUnknown = call.args.some((word) => word.includes(UNKNOWN));
+    return runProgram(call, isUnknown ? { ...REHEARSAL, runClient: () => Promise.resolve(undefined) } : network);
   }
 
   function request(sent: Request): Promise<Response> | undefined {
@@ -136,7 +132,7 @@ export async function runInitCommand(
     skipped,
     refusal,
     ending: last = '',
-  } = await runCommand(service, words, { run: answer, request, isRehearsal: false });
+  } = await runCommand(service, words, { ...network, run: answer, isRehearsal: false });
   if (refusal !== undefined) {
     const problem = `${refusedLine(refusal)}, so the later calls of Kafka's scripts are unknown`;
     refuse(`${service.name}:`, [problem, ...notes, ADVICE].join('. '));
@@ -168,69 +164,4 @@ export async function runInitCommand(
       [`another service waits for its success, but its command ${ending}`, ...shown].join('\n'),
     );
   return [...shown, `${status === 'endless' ? 'Stopped' : 'Failed'}: the command of ${service.name} ${ending}`];
-}
-
-/** @param run gets the name of a script of Apache Kafka and its arguments, without an address */
-export async function runRpk(
-  rpk: RpkCommand,
-  { input }: Call,
-  run: (script: readonly string[], input?: Buffer) => Promise<ScriptResult>,
-): Promise<Answer> {
-  const results: ScriptResult[] = [];
-  for (const script of rpk.scripts) results.push(await run(script, rpk.input?.(input())));
-  const stdout = results.map((each) => each.stdout).join('');
-  return {
-    status: Number(results.some(({ status }) => status !== 0)),
-    stdout: rpk.output(stdout.replace(/^Error.* already exists.*/gm, 'TOPIC_ALREADY_EXISTS: $&')),
-    stderr: results.map((each) => each.stderr).join(''),
-  };
-}
-
-/** The lines of `kcat -L` that scripts wait for. */
-async function metadataOf(cluster: InitCluster | undefined): Promise<Answer | undefined> {
-  if (cluster === undefined) return undefined;
-  const outputOf = async (name: string, ...args: string[]): Promise<string> =>
-    (await cluster.runScript(name, [...args, '--bootstrap-server', 'ottla:9092'])).stdout;
-  const brokers = [...(await outputOf('kafka-broker-api-versions')).matchAll(/^(\S+) \(id: (\d+)/gm)];
-  const topics = [
-    ...(await outputOf('kafka-topics', '--describe')).matchAll(/^Topic: (\S+)\s.*PartitionCount: (\d+)/gm),
-  ];
-  const lines = [
-    'Metadata for all topics:',
-    ` ${brokers.length} brokers:`,
-    ...brokers.map(([, address, id]) => `  broker ${id} at ${address}`),
-    ` ${topics.length} topics:`,
-    ...topics.map(([, name, count]) => `  topic "${name}" with ${count} partitions:`),
-  ];
-  return { status: 0, stdout: `${lines.join('\n')}\n` };
-}
-
-/** A file of the container becomes one of this machine. Undefined if it is not known. */
-export async function withoutConnection({ name, args, read }: Call): Promise<string[] | undefined> {
-  const dropped = name === 'kafka-cluster' ? [...CONNECTION_FLAGS, '--config', '-c'] : CONNECTION_FLAGS;
-  const words = args.flatMap((word) => (/^--[\w.-]+=/.test(word) ? word.split(/=(.*)/s, 2) : [word]));
-  const kept: string[] = [];
-  for (const [at, word] of words.entries()) {
-    const flag = words[at - 1] ?? '';
-    const text = FILE_FLAG.test(flag) ? await read(word) : word;
-    if (text === undefined || text.includes(UNKNOWN)) return undefined;
-    if (!dropped.includes(word) && !dropped.includes(flag)) kept.push(FILE_FLAG.test(flag) ? fileWith(text) : word);
-  }
-  return kept;
-}
-
-/** Whether a client in the container of `client` reaches one of these services at one of the addresses. */
-export function reaches(client: Service, addresses: string, services: readonly Service[]): boolean {
-  const hosts = hostsIn(addresses);
-  const ports = addresses.match(/(?<=:)\d+/g)?.map(Number) ?? [];
-  const isLocal = hosts.some((host) => isLoopback(host) || host === '' || host === '0.0.0.0');
-  const isOnHost =
-    (isLocal && client.networkMode === 'host') ||
-    hosts.some((host) => /\.docker\.internal$|^(?!127)[\d.]+$/.test(host));
-  return services.some(
-    (each) =>
-      [...each.aliases, each.hostname].some((name) => name !== undefined && hosts.includes(name.toLowerCase())) ||
-      (isLocal && (each.name === client.name || client.networkMode === `service:${each.name}`)) ||
-      (isOnHost && (each.networkMode === 'host' || each.ports.some(({ port }) => ports.includes(port)))),
-  );
 }

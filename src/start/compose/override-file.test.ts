@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { readProject } from './file/compose-file.ts';
-import { overrideFile } from './override-file.ts';
 import type { Service } from './file/service.ts';
+import { overrideFile } from './override-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ottla-override-'));
 afterAll(() => rmSync(folder, { recursive: true }));

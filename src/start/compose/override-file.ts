@@ -3,6 +3,25 @@ import { isLoopback } from '../../base/index.ts';
 import { yamlText } from '../../adapters/yaml/index.ts';
 import { IMITATED_RELEASE, parseEndpoint, splitList, type Properties } from '../../config/index.ts';
 import {
+  clusterKey,
+  commandConfigs,
+  compatibilityOf,
+  dataMount,
+  FIRST_GENERATED_ID,
+  httpPortsOf,
+  initScriptsOf,
+  isBroker,
+  mainCommand,
+  mainTrace,
+  readRedpanda,
+  registryConfigsOf,
+  roleOf,
+  shortened,
+  traceOf,
+  zooKeeperPortOf,
+  type Member,
+} from '../container/index.ts';
+import {
   effectiveVariables,
   ignoredVariables,
   isKnownImage,
@@ -14,21 +33,11 @@ import {
 import { ZOOKEEPER } from '../settings/index.ts';
 import { readProject } from './file/compose-file.ts';
 import { inStartOrder } from './file/dependencies.ts';
-import {
-  clusterKey,
-  compatibilityOf,
-  FIRST_GENERATED_ID,
-  httpPortsOf,
-  isBroker,
-  registryConfigsOf,
-  roleOf,
-  type Member,
-} from './images.ts';
-import { reaches } from './init-containers.ts';
-import { mainCommand, mainTrace, shortened, traceOf, withTraces } from './programs.ts';
-import { readRedpanda } from './redpanda.ts';
-import { commandConfigs, dataMount, initScriptsOf } from './service-broker.ts';
 import type { Service } from './file/service.ts';
+import { withTraces } from './init-commands.ts';
+import { reaches } from './network.ts';
+
+type ServiceMember = Member & { readonly service: Service };
 
 const SCRIPTS = '/app/docker/bin';
 const CONTROLLER_PORT = 9190;
@@ -78,7 +87,7 @@ export async function overrideFile(
   const hasRedpanda = services.some((each) => roleOf(each) === 'redpanda');
   for (const service of services) refuseUnrunnable(service, hasRedpanda);
   const warnings: string[] = [];
-  const members = services.filter(isBroker).map((service): Member => {
+  const members = services.filter(isBroker).map((service): ServiceMember => {
     const redpanda = roleOf(service) === 'redpanda' ? readRedpanda(service) : undefined;
     const own = redpanda?.service ?? service;
     warnings.push(...[...service.problems, ...(redpanda?.notes ?? [])].map((text) => `${service.name}: ${text}`));
@@ -109,13 +118,8 @@ export async function overrideFile(
       return { ...(await brokerChanges(member, cluster, registry)), ...(volume && { volumes: [`${volume}:/data`] }) };
     }
     if (role === 'zookeeper') {
-      const {
-        ZOOKEEPER_CLIENT_PORT: ofConfluent,
-        ZOO_PORT_NUMBER: ofBitnami,
-        ZOO_PORT: port = '2181',
-      } = service.environment;
-      const own = ofConfluent || ofBitnami || port;
-      const command = `echo clientPort=${Number(own)} >/tmp/zookeeper.properties && exec zookeeper-server-start /tmp/zookeeper.properties`;
+      const own = zooKeeperPortOf(service);
+      const command = `echo clientPort=${own} >/tmp/zookeeper.properties && exec zookeeper-server-start /tmp/zookeeper.properties`;
       return {
         entrypoint: ['bash', '-c', command],
         command: [],
@@ -178,13 +182,13 @@ function innerListener(given: Properties): string | undefined {
 }
 
 async function brokerChanges(
-  member: Member,
-  cluster: readonly Member[],
+  member: ServiceMember,
+  cluster: readonly ServiceMember[],
   registry: Service | undefined,
 ): Promise<object> {
   const { service, given, redpanda } = member;
   const hasZooKeeper = given.has(ZOOKEEPER);
-  const idOf = (each: Member): string =>
+  const idOf = (each: ServiceMember): string =>
     each.given.get('node.id')?.trim() ?? `${cluster.indexOf(each) + (hasZooKeeper ? FIRST_GENERATED_ID : 0)}`;
   // No voter is ready before the others have started, so brokers that wait for each other have only one.
   const areOrdered = cluster.some((each) =>

@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { fc } from '../../../test/support/fast-check.ts';
+import { UnusableConfigError } from '../../broker/index.ts';
 import type { Variables } from '../image/variables.ts';
 import { resolveStart, type ComposeOptions, type StartFlags } from '../settings/index.ts';
 import { interpolate, readEnvFile } from './file/interpolation.ts';
 import { readCompose, type Composition } from './read-compose.ts';
-import { UnusableConfigError } from '../../broker/index.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'ottla-compose-'));
 afterAll(() => rmSync(root, { recursive: true }));

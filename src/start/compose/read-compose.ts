@@ -1,30 +1,36 @@
 /** Finds the Kafka of a compose file. */
-import type { Variables } from '../image/index.ts';
-import { ZOOKEEPER, type ComposeOptions } from '../settings/index.ts';
-import { filesWithoutFlag, readProject } from './file/compose-file.ts';
-import { volumeFolderOf } from './data-folders.ts';
-import { completingOf } from './file/dependencies.ts';
-import { clusterKey, roleOf } from './images.ts';
-import { reaches, runInitCommand, type InitTarget } from './init-containers.ts';
-import type { OtherServices } from './other-services.ts';
-import { mainTrace, withTraces } from './programs.ts';
-import type { Service } from './file/service.ts';
-
-import { initCommandsIn } from './init-commands.ts';
+import { isInside } from '../../base/index.ts';
 import {
-  isClientOf,
+  clusterKey,
+  mainTrace,
+  namesOfHost,
   note,
   readCluster,
   readNodes,
+  roleOf,
   unsetNotes,
   type BrokerNode,
-  type ComposeCluster,
   type Notes,
-} from './read-cluster.ts';
+  type PlannedCluster,
+} from '../container/index.ts';
+import type { Variables } from '../image/index.ts';
+import { ZOOKEEPER, type ComposeOptions } from '../settings/index.ts';
+import { volumeFolderOf } from './data-folders.ts';
+import { filesWithoutFlag, readProject } from './file/compose-file.ts';
+import { completingOf, namedHosts } from './file/dependencies.ts';
+import type { Service } from './file/service.ts';
+import { initCommandsIn, withTraces } from './init-commands.ts';
+import { runInitCommand, type InitTarget } from './init-containers.ts';
+import { networkOf, reaches } from './network.ts';
+import type { OtherServices } from './other-services.ts';
 import { checkKeys, refuseIncomplete, refuseWithoutBroker } from './refusals.ts';
 import { reportOf, type ComposeReport } from './report.ts';
 import { groupServices, isActive } from './service-groups.ts';
-import { isInside } from '../../base/index.ts';
+
+export interface ComposeCluster extends PlannedCluster {
+  /** The folder that stands for its containers and volumes. */
+  readonly volumeFolder: string;
+}
 
 export interface Composition {
   readonly clusters: readonly [ComposeCluster, ...ComposeCluster[]];
@@ -59,7 +65,8 @@ export async function readCompose(options: ComposeOptions, environment: Variable
     (each) => (isActive(each, project.variables) ? 'active' : 'inactive'),
   );
   refuseIncomplete(active);
-  const { brokers = [], controllers = [] } = Object.groupBy(readNodes(active, options, environment), ({ given }) =>
+  const allNodes = readNodes(active, options, environment);
+  const { brokers = [], controllers = [] } = Object.groupBy(allNodes, ({ given }) =>
     given.get('process.roles')?.trim() === 'controller' ? 'controllers' : 'brokers',
   );
   refuseWithoutBroker(files, brokers, active, inactive);
@@ -72,7 +79,12 @@ export async function readCompose(options: ComposeOptions, environment: Variable
     const isClient = (service: Service): boolean =>
       isClientOf(service, nodes) || (at === 0 && !byCluster.some((other) => isClientOf(service, other)));
     const cluster = readCluster(nodes, active.filter(isClient), taken, notes, { ...options, needsRegistry });
-    return { ...cluster, members: membersOf(nodes, active), volumeFolder: volumeFolderOf(cluster.brokers, project) };
+    return {
+      ...cluster,
+      brokerCount: nodes.length,
+      members: membersOf(nodes, active),
+      volumeFolder: volumeFolderOf(cluster.brokers, project),
+    };
   });
   const groups = groupServices(active, inactive, taken, controllers, commands);
   const { ofKafka, independent } = groups;
@@ -97,12 +109,16 @@ export async function readCompose(options: ComposeOptions, environment: Variable
   return {
     clusters: clusters as [(typeof clusters)[number], ...typeof clusters],
     async initialize(targets) {
-      const running = clusters.map(({ members, registry, topics }, at) => ({
+      const running = clusters.map((cluster, at) => ({
+        ...cluster,
         ...(targets[at] as InitTarget),
-        ...{ members, registry, topics: new Set(topics.map(({ name }) => name)) },
+        topics: new Set(cluster.topics.map(({ name }) => name)),
       }));
       const lines: string[] = [];
-      for (const each of commands) lines.push(...(await runInitCommand(each, running)));
+      for (const each of commands)
+        lines.push(
+          ...(await runInitCommand(each, running, networkOf(each.service, [...active, ...inactive], allNodes))),
+        );
       return { topics: running.map(({ topics }) => topics), lines };
     },
     sources: {
@@ -141,3 +157,9 @@ const membersOf = (nodes: readonly BrokerNode[], services: readonly Service[]): 
       nodes.some(({ service }) => service.name === each.name) ||
       (roleOf(each) === 'zookeeper' && reaches(each, nodes[0]?.given.get(ZOOKEEPER) ?? '', [each])),
   );
+
+/** Whether the variables of a service have the address of one of these brokers. */
+function isClientOf(client: Service, brokers: readonly BrokerNode[]): boolean {
+  const hosts = namedHosts(client);
+  return brokers.some(({ service }) => namesOfHost(service).some((name) => hosts.has(name)));
+}

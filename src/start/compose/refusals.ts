@@ -1,17 +1,18 @@
 /** The compose files that Ottla cannot start. Each function throws UnusableConfigError. */
+import { isBroker, note, roleOf, unsetNotes, type BrokerNode, type Notes } from '../container/index.ts';
 import { refuse } from '../image/index.ts';
-import { isBroker, roleOf } from './images.ts';
 import type { Service } from './file/service.ts';
-
-import { note, unsetNotes, type BrokerNode, type Notes } from './read-cluster.ts';
 
 const CHANGING_PROGRAM = /\b(kafka-(topics|configs|acls|console-producer)|rpk|kcat|kafkacat)\b/;
 
 /** A service that is left out need not be complete. */
 export function refuseIncomplete(active: readonly Service[]): void {
-  for (const each of active)
+  for (const each of active) {
     if (each.problems.length > 0 && !['other', 'zookeeper'].includes(roleOf(each)))
       refuse(`${each.name}:`, each.problems.join('; '));
+    if (isBroker(each) && (each.replicas ?? '1') !== '1')
+      refuse(each.name, `has ${each.replicas} replicas, which Ottla does not read: write one service for each broker`);
+  }
 }
 
 export function refuseWithoutBroker(

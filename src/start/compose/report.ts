@@ -1,12 +1,10 @@
 /** Tells what a start has made of a compose file. */
 import { resolve } from 'node:path';
+import { isBroker, mainTrace, shortened } from '../container/index.ts';
 import type { ComposeOptions } from '../settings/index.ts';
-import { isBroker } from './images.ts';
-import { skippedLines } from './init-containers.ts';
-import { mainTrace, shortened } from './programs.ts';
 import type { Service } from './file/service.ts';
-
 import { changesKafka } from './init-commands.ts';
+import { skippedLines } from './init-containers.ts';
 import type { ServiceGroups } from './service-groups.ts';
 
 export interface ComposeReport {

@@ -1,12 +1,10 @@
 /** Classifies the services of a compose file by what becomes of them. */
 import { splitList } from '../../config/index.ts';
+import { isBroker, roleOf, type BrokerNode } from '../container/index.ts';
 import type { Variables } from '../image/index.ts';
 import { independentOf } from './file/dependencies.ts';
-import { isBroker, roleOf } from './images.ts';
-import type { InitCommand } from './init-containers.ts';
 import type { Service } from './file/service.ts';
-
-import type { BrokerNode } from './read-cluster.ts';
+import type { InitCommand } from './init-containers.ts';
 
 export interface ServiceGroups {
   /** Kafka's own, and those with init commands. */

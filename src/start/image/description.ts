@@ -1,5 +1,6 @@
 /** A container as Compose, Testcontainers and Ottla's own image describe it, and what the name of its image says. */
 import { LATEST_RELEASE, PATCH_RELEASES, RELEASES } from '../../server/index.ts';
+import { imageOf, partsOf } from './images.ts';
 import type { Variables } from './variables.ts';
 
 export interface ContainerDescription {
@@ -8,18 +9,7 @@ export interface ContainerDescription {
   readonly environment: Variables;
 }
 
-const KAFKA_IMAGE =
-  /(^|\/)(apache\/kafka(-native)?|confluentinc\/(cp-(enterprise-)?kafka|cp-server|confluent-local)|bitnami\w*\/kafka|wurstmeister\/kafka|ottla)$/;
-/** A mirror can keep an image under its own path. Only Confluent uses these names. */
-const OF_CONFLUENT = /(^|\/)(cp-(enterprise-)?kafka|cp-server|confluent-local|cp-schema-registry)$/;
-
-export function partsOf(image: string): { readonly repository: string; readonly tag: string } {
-  const [, repository = '', tag = ''] = /^(.*?)(?::([^:/@]*))?(?:@.*)?$/.exec(image) ?? [];
-  const ofConfluent = OF_CONFLUENT.test(repository) ? `confluentinc/${repository.split('/').at(-1)}` : undefined;
-  return { repository: ofConfluent ?? repository, tag };
-}
-
-export const isKnownImage = ({ image }: ContainerDescription): boolean => KAFKA_IMAGE.test(partsOf(image).repository);
+export const isKnownImage = ({ image }: ContainerDescription): boolean => imageOf(image).role === 'kafka';
 
 /** The variables of Bitnami's image that a container with another known image has. That image ignores them. */
 export const ignoredVariables = (container: ContainerDescription): string[] =>
@@ -68,7 +58,7 @@ export function releaseOf(
   const ofTag = releaseOfTag(container);
   if (ofTag === undefined) {
     const [release, { tag }] = [hasZooKeeper ? '3.9' : LATEST_RELEASE, partsOf(container.image)];
-    const isUnread = !container.image.includes('redpanda') && !isKnownImage(container) && /^v?\d+\.\d/.test(tag);
+    const isUnread = !['kafka', 'redpanda'].includes(imageOf(container.image).role) && /^v?\d+\.\d/.test(tag);
     const note = `Ottla does not know which Apache Kafka the tag ${tag} of this image has, and imitates ${release}; --as chooses another`;
     return { release, ...(isUnread && { note }) };
   }

@@ -30,6 +30,7 @@ import {
 } from '../settings/index.ts';
 import { exitWith } from '../process/index.ts';
 import { thisContainer } from './container.ts';
+import { filledLines, KAFKA_LINES } from './images.ts';
 import { containerNotes, folderNotes, unreadFileNotes } from './container-notes.ts';
 import { namesFolder, withNamedFolder } from './default-folder.ts';
 import { writeImageState } from './image-state.ts';
@@ -69,10 +70,8 @@ export function openImage(
 export const clusterFolderNotes = (folder: string, { dataDir }: StartOptions, variables: Variables): string[] =>
   folderNotes([folder], thisContainer(variables), dataDir !== undefined || namesFolder(variables));
 
-export const startedLine = (nodeId: number): string =>
-  'For tools that wait for the log of Apache Kafka: Awaiting socket connections on its listeners; Ready to serve as the new controller; Transition from STARTING to STARTED; ' +
-  `[KafkaServer id=${nodeId}] started (kafka.server.KafkaServer); ` +
-  `Transitioning from RECOVERY to RUNNING; [KafkaRaftServer nodeId=${nodeId}] Kafka Server started (kafka.server.KafkaRaftServer)\n`;
+const startedLine = (id: number): string =>
+  `For tools that wait for the log of Apache Kafka: ${filledLines(KAFKA_LINES, { id, listener: 'its listeners' }).join('; ')}\n`;
 
 /** An advertised PLAINTEXT address that other containers can use, preferably that for brokers. Empty if there is none. */
 function addressForContainers({ config, listeners }: NodeSettings): string {

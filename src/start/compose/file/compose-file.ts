@@ -1,11 +1,11 @@
 /** Reads compose files with their variables, `include` and `extends` (Compose Specification). compat-tests/tools/compose compares it with Compose. */
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
-import type * as v from 'valibot';
 import { decodeTextFile, diskFileSystem, isFileError, messageOf, Repository } from '../../../base/index.ts';
 import { parseYaml, type YamlDocument } from '../../../adapters/yaml/index.ts';
+import type { Mount } from '../../container/index.ts';
 import { refuse, type Variables } from '../../image/index.ts';
-import { isAccessible } from '../../settings/index.ts';
 import { adviceOn } from '../../process/index.ts';
+import { isAccessible } from '../../settings/index.ts';
 import {
   checked,
   definitionOf,
@@ -18,11 +18,12 @@ import {
   without,
   withoutTags,
   type Definition,
-  type Mount,
   type Path,
 } from './definition.ts';
 import { interpolate, readEnvFile, type Scope } from './interpolation.ts';
 import { attempt, servicesOf, type Model, type Service } from './service.ts';
+
+import type * as v from 'valibot';
 
 export interface Project {
   readonly name: string;

@@ -3,6 +3,7 @@ import { homedir } from 'node:os';
 import { posix, resolve } from 'node:path';
 import * as v from 'valibot';
 import { check, type Schema } from '../../../input/index.ts';
+import type { Mount } from '../../container/index.ts';
 import { refuse } from '../../image/index.ts';
 
 export const TAGS = ['!reset', '!override'];
@@ -85,8 +86,6 @@ export const checked = <T>(schema: Schema<T>, value: unknown, file: string, at: 
   check(schema, value, 'the file', { at, fail: (text) => refuse(file, `cannot be read as a compose file: ${text}`) });
 
 /** A path on this machine, the name of a volume, or the text of a config or secret. */
-export type Mount = { readonly path: string } | { readonly volume: string } | { readonly content: string | Buffer };
-
 export const pathIn = (folder: string, path: string): string => resolve(folder, path.replace(/^~(?=\/|$)/, homedir()));
 
 /** Has absolute paths, and maps in place of the lists whose entries replace each other. */

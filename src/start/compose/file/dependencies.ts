@@ -1,4 +1,5 @@
 /** Which services of a compose file need which. */
+import { namesOfHost } from '../../container/index.ts';
 import type { Service } from './service.ts';
 
 /** Each service comes after those that it depends on. */
@@ -23,8 +24,6 @@ export function namedHosts({ environment, program }: Service): Set<string> {
   const alone = Object.entries(environment).filter(([name]) => /HOST|SERVER|BROKER|ADDR/i.test(name));
   return new Set([...withPort, ...alone.map(([, value = '']) => value)]);
 }
-
-export const namesOfHost = ({ aliases, hostname }: Service): string[] => [...aliases, ...(hostname ? [hostname] : [])];
 
 /** A database often takes its password from the file that has the addresses for the application, which is built. */
 function withoutSharedVariables(service: Service): Service {

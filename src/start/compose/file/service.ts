@@ -1,55 +1,25 @@
 /** A service after all files are merged: what its container gets. */
-import { hash } from 'node:crypto';
-import { join, posix } from 'node:path';
-import { decodeLeniently, diskFileSystem, isFileError, MAX_PORT, PrivateFolder } from '../../../base/index.ts';
-import { refuse, type ContainerDescription, type Variables } from '../../image/index.ts';
-import { isAccessible } from '../../settings/index.ts';
-import { commandWords, type Definition, type Mount } from './definition.ts';
-import { readEnvFile, readRawEnvFile, type Scope } from './interpolation.ts';
-import type { Trace } from './calls.ts';
+import { MAX_PORT } from '../../../base/index.ts';
 import { UnusableConfigError } from '../../../broker/index.ts';
+import type { ContainerSpec, Mount, PublishedPort } from '../../container/index.ts';
+import { refuse, type Variables } from '../../image/index.ts';
+import { isAccessible } from '../../settings/index.ts';
+import { commandWords, type Definition } from './definition.ts';
+import { readEnvFile, readRawEnvFile, type Scope } from './interpolation.ts';
 
-export interface PublishedPort {
-  /** In the container. */
-  readonly target: number;
-  /** On the host; 0 for any free one. */
-  readonly port: number;
-  readonly host: string | undefined;
-}
-
-export interface Service extends ContainerDescription {
-  readonly name: string;
-  readonly isBuilt: boolean;
-  readonly hostname: string | undefined;
-  /** The names under which other containers reach it. */
-  readonly aliases: readonly string[];
+export interface Service extends ContainerSpec {
   /** The names of the variables that it has only from an `env_file` of several services. */
   readonly sharedVariables: readonly string[];
-  readonly ports: readonly PublishedPort[];
-  /** By paths in the container. */
-  readonly mounts: ReadonlyMap<string, Mount>;
-  /** The entry point and the command; empty if the image's own apply. */
-  readonly program: readonly string[];
-  readonly hasEntryPoint: boolean;
-  readonly workingFolder: string | undefined;
   /** The commands of `post_start`. */
   readonly hooks: readonly (readonly string[])[];
-  readonly healthCheck: readonly string[] | undefined;
   /** The services that must start before it, with their conditions. */
   readonly dependencies: ReadonlyMap<string, string | undefined>;
-  readonly networkMode: string | undefined;
   readonly replicas: string | undefined;
   readonly profiles: readonly string[];
-  /** The variables that it uses, but that have no value. */
-  readonly unset: readonly string[];
   /** Why parts of it could not be read. */
   readonly problems: readonly string[];
   /** With their values as JSON. */
   readonly unknownKeys: Readonly<Record<string, string>>;
-  /** That of its main command, after `withTraces`. */
-  readonly trace?: Trace | undefined;
-  /** Whether a mounted path of this machine may be read. Undefined if all may. */
-  readonly mayRead?: ((path: string) => boolean) | undefined;
 }
 
 export interface Model {
@@ -58,8 +28,6 @@ export interface Model {
   readonly configs: Readonly<Record<string, (unset: Set<string>) => Mount | undefined>>;
   readonly secrets: Model['configs'];
 }
-
-const MAX_MOUNTED_BYTES = 32 * 1024 * 1024;
 
 /** Returns the fallback if a part of a service cannot be read, and keeps the problem. */
 export function attempt<T>(problems: string[], read: () => T, fallback: T): T {
@@ -199,67 +167,4 @@ function portRange(given: Definition['ports'][number]): (PublishedPort & { reado
     port: Number(published ?? 0),
     host: host || undefined,
   };
-}
-
-/** The mount that has this path of the container, and its target. The longest applies. */
-export function mountAt({ mounts }: Service, path: string): readonly [string, Mount] | undefined {
-  const wanted = `${posix.resolve('/', path.trim())}/`;
-  return [...mounts]
-    .filter(([target]) => wanted.startsWith(`${target}/`))
-    .sort(([one], [other]) => other.length - one.length)[0];
-}
-
-let folderOfFiles: PrivateFolder | undefined;
-
-/** A file that only this user can read, and that is removed at the exit. */
-export function fileWith(content: string | Buffer): string {
-  const folder = (folderOfFiles ??= PrivateFolder.temporary().create());
-  const name = hash('sha256', content);
-  return isAccessible(folder.pathOf(name)) ? folder.pathOf(name) : folder.write(name, content);
-}
-
-/** Undefined if no file of this machine, config or secret is mounted there. */
-export function pathOnHost(service: Service, path: string): string | undefined {
-  const [target = '', mount] = mountAt(service, path) ?? [];
-  if (mount === undefined || 'volume' in mount) return undefined;
-  const onHost = join(
-    'path' in mount ? mount.path : fileWith(mount.content),
-    posix.resolve('/', path.trim()).slice(target.length),
-  );
-  return 'path' in mount && service.mayRead?.(onHost) === false ? undefined : onHost;
-}
-
-export function isMountedFolder(service: Service, path: string): boolean {
-  const onHost = contentAt(service, path) === undefined ? pathOnHost(service, path) : undefined;
-  return onHost !== undefined && isAccessible(onHost) && diskFileSystem.info(onHost)?.isDirectory === true;
-}
-
-export const workingFolderOf = ({ workingFolder, image }: Service): string =>
-  workingFolder ?? (image.includes('strimzi') ? '/opt/kafka' : image.includes('confluentinc') ? '/home/appuser' : '/');
-
-function contentAt({ mounts }: Service, path: string): Buffer | undefined {
-  const mount = mounts.get(posix.resolve('/', path.trim()));
-  return mount !== undefined && 'content' in mount ? Buffer.from(mount.content) : undefined;
-}
-
-/** Undefined if no such file is mounted, or if it cannot be read or is large. */
-export function mountedText(service: Service, path: string): string | undefined {
-  const bytes = mountedBytes(service, path);
-  return bytes && decodeLeniently(bytes).replace(/\r\n/g, '\n');
-}
-
-export function mountedBytes(service: Service, path: string): Buffer | undefined {
-  const content = contentAt(service, path);
-  if (content !== undefined) return content;
-  const onHost = pathOnHost(service, path);
-  try {
-    const info = onHost === undefined ? undefined : diskFileSystem.info(onHost);
-    if (onHost === undefined || info === undefined || info.isDirectory || info.size > MAX_MOUNTED_BYTES)
-      return undefined;
-    // Devices and pipes have no size, and may have no end.
-    return info.size === 0 ? Buffer.alloc(0) : diskFileSystem.readFile(onHost);
-  } catch (error) {
-    if (!isFileError(error)) throw error;
-    return undefined;
-  }
 }

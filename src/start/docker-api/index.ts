@@ -1,0 +1,72 @@
+/** Serves the Docker Engine API on a private socket, and runs the containers of Kafka as Ottla (docs/testing/containers.md). */
+import { once } from 'node:events';
+import { createServer, ServerResponse, type IncomingMessage } from 'node:http';
+import type { Socket } from 'node:net';
+import { basename, join } from 'node:path';
+import { messageOf, PrivateFolder, systemClock, within } from '../../base/index.ts';
+import { loadInterpreter } from '../container/index.ts';
+import type { ContainersEvent } from '../launch/index.ts';
+import { Daemon } from './api/daemon.ts';
+import { findEngine, PROPERTIES_FILE, testcontainersProperties } from './api/engine.ts';
+import { Exchange } from './api/exchange.ts';
+import { WithoutEngine } from './api/without-engine.ts';
+import type { BrokersOptions } from './hosted/brokers.ts';
+import { DockerError } from './hosted/docker-error.ts';
+import { Lifecycle } from './hosted/lifecycle.ts';
+import { Summary } from './hosted/summary.ts';
+
+const END_MS = 20_000;
+
+/** Prints a `ContainersEvent`, and runs until standard input ends. Standard error then gets the summary. */
+export async function serveContainers(options: BrokersOptions & { readonly kafkaImage: string }): Promise<void> {
+  for (const output of [process.stdout, process.stderr]) output.on('error', () => {});
+  const ended = Promise.race([once(process.stdin.resume(), 'close'), once(process, 'SIGTERM')]);
+  // The tests can still use their containers after Ctrl-C.
+  process.on('SIGINT', () => {});
+  // Brokers would read the JAAS file that it names.
+  delete process.env['KAFKA_OPTS'];
+  const [found, interpreter] = await Promise.all([findEngine(process.env), loadInterpreter()]);
+  const folder = PrivateFolder.temporary().create().path;
+  const isWindows = process.platform === 'win32';
+  const socket = isWindows ? `//./pipe/${basename(folder)}` : join(folder, 'docker.sock');
+  const print = (line: string): void => void process.stderr.write(`ottla: ${line}\n`);
+  const summary = new Summary(options.startedBy && print);
+  const lifecycle = new Lifecycle(options, interpreter, summary);
+  const engine = typeof found === 'string' ? new WithoutEngine(found) : found;
+  const daemon = new Daemon({ lifecycle, summary, engine, socket, kafkaImage: options.kafkaImage });
+  let isUsed = false;
+
+  function serve(exchange: Exchange): void {
+    isUsed = true;
+    daemon.serve(exchange).catch((error: unknown) => {
+      const [status, message] = [error instanceof DockerError ? error.status : 500, messageOf(error)];
+      if (status === 501 || !(error instanceof DockerError)) summary.add(`Refused: ${message}`);
+      if (exchange.response.headersSent) exchange.response.destroy();
+      else exchange.send(status, { message });
+    });
+  }
+
+  // Builds, logs and commands can take any time.
+  const server = createServer({ requestTimeout: 0, keepAliveTimeout: 0 }, (...both) => serve(new Exchange(...both)));
+  server.on('upgrade', (request: IncomingMessage, upgraded: Socket, head: Buffer) => {
+    const response = new ServerResponse(request);
+    response.assignSocket(request.socket);
+    upgraded.on('error', () => {}).unshift(head);
+    serve(new Exchange(request, response, upgraded));
+  });
+  await once(server.listen(socket), 'listening');
+  const dockerHost = `${isWindows ? 'npipe' : 'unix'}://${socket}`;
+  const event: ContainersEvent = { event: 'ready', dockerHost, hasEngine: typeof found !== 'string' };
+  process.stdout.write(`${JSON.stringify(event)}\n`);
+  await ended;
+  const removals = [...lifecycle.all].map((each) =>
+    lifecycle.remove(each).catch((error) => summary.add(messageOf(error))),
+  );
+  await within(systemClock, END_MS, Promise.all(removals), undefined);
+  if (options.startedBy === undefined) {
+    (isUsed ? summary.lines : ['warning: no program has used DOCKER_HOST, so no container was Ottla']).forEach(print);
+    if (testcontainersProperties().has('tc.host'))
+      print(`warning: Testcontainers prefers tc.host in ${PROPERTIES_FILE} to DOCKER_HOST: remove that line`);
+  }
+  process.stderr.write('', () => process.exit(0));
+}
