@@ -6,12 +6,14 @@ import type { Address } from './connect.ts';
 export class PortForwarder {
   readonly #target: () => number | undefined;
   readonly #host: string;
+  readonly #onClient: ((socket: Socket) => void) | undefined;
   /** The target port of each open connection. */
   readonly #sockets = new Map<Socket, number>();
   #servers: readonly Server[] = [];
 
   /** @param target returns undefined while connections must be closed */
-  constructor(target: () => number | undefined, host = '127.0.0.1') {
+  constructor(target: () => number | undefined, host = '127.0.0.1', onClient?: (socket: Socket) => void) {
+    this.#onClient = onClient;
     this.#host = host;
     this.#target = target;
   }
@@ -48,5 +50,6 @@ export class PortForwarder {
       onward.destroy();
     });
     socket.pipe(onward).pipe(socket);
+    this.#onClient?.(socket);
   }
 }

@@ -1,9 +1,10 @@
 /** Serves the Docker Engine API on a private socket, and runs the containers of Kafka as Ottla (docs/testing/containers.md). */
+import { tmpdir } from 'node:os';
 import { once } from 'node:events';
 import { createServer, ServerResponse, type IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
-import { basename, join } from 'node:path';
-import { messageOf, PrivateFolder, systemClock, within } from '../../base/index.ts';
+import { join } from 'node:path';
+import { messageOf, PrivateFolder, systemClock, systemRandom, within } from '../../base/index.ts';
 import { loadInterpreter } from '../container/index.ts';
 import type { ContainersEvent } from '../launch/index.ts';
 import { Daemon } from './api/daemon.ts';
@@ -16,19 +17,31 @@ import { Lifecycle } from './hosted/lifecycle.ts';
 import { Summary } from './hosted/summary.ts';
 
 const END_MS = 20_000;
+const SOCKET = 'docker.sock';
+/** The limit of macOS for the path of a socket. */
+const MAX_SOCKET_BYTES = 103;
+
+/** Creates a folder that only this user can enter, and that is removed at the exit. */
+function socketPath(): string {
+  const name = `ottla-run-${systemRandom.bytes(12).toString('hex')}`;
+  if (process.platform === 'win32') return `//./pipe/${name}`;
+  const fits = Buffer.byteLength(join(tmpdir(), name, SOCKET)) <= MAX_SOCKET_BYTES;
+  const folder = new PrivateFolder(join(fits ? tmpdir() : '/tmp', name));
+  folder.renew();
+  process.once('exit', () => folder.removeAll());
+  return folder.pathOf(SOCKET);
+}
 
 /** Prints a `ContainersEvent`, and runs until standard input ends. Standard error then gets the summary. */
 export async function serveContainers(options: BrokersOptions & { readonly kafkaImage: string }): Promise<void> {
   for (const output of [process.stdout, process.stderr]) output.on('error', () => {});
   const ended = Promise.race([once(process.stdin.resume(), 'close'), once(process, 'SIGTERM')]);
-  // The tests can still use their containers after Ctrl-C.
-  process.on('SIGINT', () => {});
+  // The tests can still use their containers after Ctrl-C, and a closed terminal ends the run as that does.
+  for (const signal of ['SIGINT', 'SIGHUP']) process.on(signal, () => {});
   // Brokers would read the JAAS file that it names.
   delete process.env['KAFKA_OPTS'];
   const [found, interpreter] = await Promise.all([findEngine(process.env), loadInterpreter()]);
-  const folder = PrivateFolder.temporary().create().path;
-  const isWindows = process.platform === 'win32';
-  const socket = isWindows ? `//./pipe/${basename(folder)}` : join(folder, 'docker.sock');
+  const socket = socketPath();
   const print = (line: string): void => void process.stderr.write(`ottla: ${line}\n`);
   const summary = new Summary(options.startedBy && print);
   const lifecycle = new Lifecycle(options, interpreter, summary);
@@ -55,7 +68,7 @@ export async function serveContainers(options: BrokersOptions & { readonly kafka
     serve(new Exchange(request, response, upgraded));
   });
   await once(server.listen(socket), 'listening');
-  const dockerHost = `${isWindows ? 'npipe' : 'unix'}://${socket}`;
+  const dockerHost = `${process.platform === 'win32' ? 'npipe' : 'unix'}://${socket}`;
   const event: ContainersEvent = { event: 'ready', dockerHost, hasEngine: typeof found !== 'string' };
   process.stdout.write(`${JSON.stringify(event)}\n`);
   await ended;

@@ -1,7 +1,14 @@
 /** The one place where the description of a container becomes the settings of its broker. */
-import { mergeProperties, type Properties } from '../../config/index.ts';
-import { gatherConfigs, type ConfigFlags, type InitialContents, type StartOptions } from '../settings/index.ts';
-import { ignoredVariables, type ContainerDescription } from './description.ts';
+import { IMITATED_RELEASE, mergeProperties, type Properties } from '../../config/index.ts';
+import {
+  dropEmptyEntries,
+  gatherConfigs,
+  ZOOKEEPER,
+  type ConfigFlags,
+  type InitialContents,
+  type StartOptions,
+} from '../settings/index.ts';
+import { ignoredVariables, releaseOf, type ContainerDescription } from './description.ts';
 import { advertisesHostName, listenerConfigs } from './listener-configs.ts';
 import { securityConfigs } from './security-configs.ts';
 import { topicsToCreate } from './topics-variable.ts';
@@ -64,6 +71,7 @@ export function namedConfigs(
 export function containerSettings(container: BrokerContainer, options: StartOptions): ContainerSettings {
   const { environment, files, properties = new Map() } = container;
   const { given: named, clusterId, notes } = namedConfigs(container, options);
+  dropEmptyEntries(named, named.get(IMITATED_RELEASE) ?? releaseOf(container, named.has(ZOOKEEPER)).release);
   const listeners = listenerConfigs(environment, named, files, options.secure === undefined ? 'PLAINTEXT' : 'SASL_SSL');
   const security = securityConfigs(environment, named, files);
   const defaults = mergeProperties(listeners.configs, security.configs, properties);

@@ -60,6 +60,7 @@ export {
 } from './start-options.ts';
 export {
   chooseRegistryListener,
+  dropEmptyEntries,
   gatherConfigs,
   metricsListener,
   readConfigFile,

@@ -4,6 +4,7 @@ import {
   controllerStoreConfigs,
   listenerProtocol,
   mergeProperties,
+  splitList,
   moveListener,
   ottlaEnvironment,
   readEnvironment,
@@ -159,7 +160,18 @@ export function gatherConfigs(
   const clientAuth = defaults.get('listeners')?.startsWith('SASL_SSL:') ? given.get(CLIENT_AUTH) : undefined;
   if (clientAuth !== undefined && !given.has(SECURE_CLIENT_AUTH)) given.set(SECURE_CLIENT_AUTH, clientAuth);
   setChoices(given, options);
+  dropEmptyEntries(given, given.get(imitationConfigs.release));
   return { given, clusterId: variables.clusterId, notes: [...file.notes, ...variables.notes] };
+}
+
+/** Apache Kafka ignores an empty entry of these lists, until 4.2 refuses it (KIP-1161). */
+export function dropEmptyEntries(given: Map<string, string>, release: string | undefined): void {
+  for (const name of Number(release) < 4.2
+    ? ['listeners', 'advertised.listeners', 'controller.listener.names', 'log.dirs']
+    : []) {
+    const entries = splitList(given.get(name) ?? '');
+    if (entries.includes('')) given.set(name, entries.filter(Boolean).join());
+  }
 }
 
 /** Apache Kafka's 50 would make the start and the reset of a test slower. */

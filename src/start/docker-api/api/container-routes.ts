@@ -8,6 +8,7 @@ import { newId, type HostedContainer } from '../hosted/container.ts';
 import { variablesOf } from '../hosted/creation.ts';
 import { DockerError } from '../hosted/docker-error.ts';
 import { EXIT, type Lifecycle } from '../hosted/lifecycle.ts';
+import { signalOf, type Signal } from '../hosted/signals.ts';
 import { readAll, type Exchange } from './exchange.ts';
 import { inspectionOf } from './inspection.ts';
 
@@ -36,6 +37,9 @@ export class ContainerRoutes {
 
   constructor(lifecycle: Lifecycle) {
     this.#lifecycle = lifecycle;
+    lifecycle.onRemoved = (removed) => {
+      for (const [id, { container }] of this.#execs) if (container === removed) this.#execs.delete(id);
+    };
   }
 
   hasExec(id: string): boolean {
@@ -46,8 +50,11 @@ export class ContainerRoutes {
   async serve(exchange: Exchange, container: HostedContainer, action: string): Promise<void> {
     const { query, request } = exchange;
     const lifecycle = this.#lifecycle;
-    const seconds = Number(query.get('t') || DEFAULT_GRACE_S);
-    const graceMs = (seconds >= 0 ? seconds : DEFAULT_GRACE_S) * 1_000;
+    const { StopSignal, StopTimeout } = container.creation;
+    const graceMs = Number(query.get('t') || (StopTimeout ?? DEFAULT_GRACE_S)) * 1_000;
+    const signal = (usual: string): Signal => signalOf(query.get('signal') || usual);
+    if (Number.isNaN(graceMs)) throw new DockerError(400, `t is ${query.get('t')}, which is not a number`);
+    if (request.method !== 'PUT') container.isBeingFilled = false;
     const need = (isTrue: boolean, state: string): void => {
       if (!isTrue) throw new DockerError(409, `Container ${container.id} ${state}`);
     };
@@ -68,18 +75,16 @@ export class ContainerRoutes {
         break;
       case 'POST stop':
         if (!container.isRunning) return exchange.send(304);
-        await lifecycle.stop(container, graceMs);
+        await lifecycle.stop(container, signal(StopSignal || 'TERM'), graceMs);
         break;
       case 'POST kill': {
-        const signal = query.get('signal')?.toUpperCase().replace(/^SIG/, '') || 'KILL';
+        const sent = signal('KILL');
         need(container.isRunning, 'is not running');
-        if (!/^(KILL|9|TERM|15|INT|2)$/.test(signal))
-          throw new DockerError(501, `Ottla takes the signals KILL, TERM and INT, not ${signal}`);
-        await lifecycle.stop(container, /^(KILL|9)$/.test(signal) ? 0 : graceMs);
+        await lifecycle.signal(container, sent, DEFAULT_GRACE_S * 1_000);
         break;
       }
       case 'POST restart':
-        await lifecycle.stop(container, graceMs, undefined, true);
+        await lifecycle.stop(container, signal(StopSignal || 'TERM'), graceMs, true);
         await lifecycle.start(container);
         break;
       case 'POST pause':

@@ -37,6 +37,13 @@ interface Forwarded {
   readonly isTemporary: boolean;
 }
 
+interface Inspection {
+  readonly Config?: { readonly Image?: string };
+  readonly NetworkSettings?: { readonly Ports?: Record<string, { HostPort: string }[] | null> | null };
+}
+
+/** Ryuk removes containers of the engine without a request to this process. */
+const MAX_FORWARDED = 1_000;
 const NAME = /^[a-zA-Z0-9][\w.-]*$/;
 const CONNECTION = v.object({ Container: v.string(), EndpointConfig: ENDPOINT });
 const isOfUser = (network: string): boolean => !/^(default|bridge|host|none|)$/.test(network);
@@ -63,12 +70,13 @@ export class Daemon {
     if (kind === 'exec' && this.#routes.hasExec(name)) return this.#routes.serveExec(exchange, name, action);
     if (kind === 'containers') return this.#serveContainer(exchange, name, action);
     if (kind === 'networks' && action.endsWith('connect')) return this.#connect(exchange, name, action === 'connect');
+    if (line.startsWith('DELETE /volumes/')) this.#options.lifecycle.forgetVolume(path.slice('/volumes/'.length));
     const isPull = line === 'POST /images/create';
     const image = isPull ? query.get('fromImage') : /^GET \/images\/(.+)\/json$/.exec(line)?.[1];
     if (image && this.#roleOf(image) !== undefined)
       return exchange.send(
         200,
-        isPull ? { status: `Status: Image is up to date for ${image}` } : imageInspectionOf(image),
+        isPull ? { status: `Status: Image is up to date for ${image}` } : imageInspectionOf(image, imageOf(image)),
       );
     if (image && this.#engine === undefined)
       throw isPull ? this.#withoutEngine(image) : new DockerError(404, `No such image: ${image}`);
@@ -136,7 +144,7 @@ export class Daemon {
       );
     if (role === undefined || networks === undefined) return this.#createInEngine(exchange, creation, name, role);
     if (name !== '' && !NAME.test(name)) throw new DockerError(400, `Invalid container name (${name})`);
-    const container = lifecycle.create(creation, name);
+    const container = lifecycle.create(creation, name, creation.Image);
     const usual = creation.HostConfig.NetworkMode === 'host' ? 'host' : 'bridge';
     for (const [network, endpoint] of networks.size > 0 ? networks : [[usual, { id: '', aliases: [] }] as const])
       container.networks.set(network, endpoint);
@@ -192,6 +200,7 @@ export class Daemon {
       const words = [...creation.Env, ...wordsOf(creation.Entrypoint), ...wordsOf(creation.Cmd)];
       const networks = await this.#endpointsOf(creation).catch(() => new Map<string, Endpoint>());
       this.#forwarded.set(Id, { image, name, words, networks, isTemporary: creation.HostConfig.AutoRemove });
+      if (this.#forwarded.size > MAX_FORWARDED) this.#forwarded.delete(this.#forwarded.keys().next().value ?? '');
       if (imageOf(image).role !== 'ryuk') summary.forwarded(role === 'kafka' ? `${image} as ${kafkaImage}` : image);
       return undefined;
     });
@@ -215,10 +224,18 @@ export class Daemon {
       this.#checkReach(forwarded, wordsOf((await exchange.json(CREATION)).Cmd));
     if (forwarded !== undefined && exchange.request.method === 'DELETE') forwarded.networks.clear();
     if (action !== 'json' || this.#engine === undefined) return this.#pass(exchange);
-    type Inspection = { NetworkSettings?: { Ports?: Record<string, { HostPort: string }[] | null> | null } };
-    return this.#engine.forward<Inspection>(exchange, async ({ NetworkSettings }) => {
-      const bindings = Object.values(NetworkSettings?.Ports ?? {}).flatMap((each) => each ?? []);
-      return void (await this.#engine?.relay(bindings.map(({ HostPort }) => Number(HostPort))));
+    const engine = this.#engine;
+    return engine.forward<Inspection>(exchange, async (inspection) => {
+      const ports = inspection.NetworkSettings?.Ports ?? {};
+      const isRyuk = imageOf(inspection.Config?.Image ?? '').role === 'ryuk';
+      const bindings = Object.values(ports)
+        .flatMap((each) => each ?? [])
+        .filter(({ HostPort }) => HostPort);
+      if (!isRyuk) return void (await engine.relay(bindings.map(({ HostPort }) => Number(HostPort))));
+      const [first] = bindings;
+      const tap = first && (await engine.tap(Number(first.HostPort), () => this.#options.lifecycle.newReaper()));
+      for (const binding of bindings) binding.HostPort = `${tap}`;
+      return inspection;
     });
   }
 
@@ -227,7 +244,7 @@ export class Daemon {
     const hosts = new Set(words.flatMap((word) => word.toLowerCase().match(/[\w.-]+(?=:\d)/g) ?? []));
     const advice = `Build Ottla's image in a clone of Ottla, and Kafka runs in the engine: docker build -t ${this.#options.kafkaImage} .`;
     for (const container of all.filter((each) => networks.keys().some((name) => each.networks.has(name)))) {
-      const problem = `${image} cannot reach ${container.service.image}, which Ottla runs on the host`;
+      const problem = `${image} cannot reach ${container.creation.Image}, which Ottla runs on the host`;
       if (container.names.some((name) => hosts.has(name)))
         throw new DockerError(501, `${problem}. ${container.role === 'redpanda' ? 'Use an image of Kafka' : advice}`);
       this.#options.summary.add(`${problem}, although they share a network`);
@@ -239,7 +256,10 @@ export class Daemon {
     const container = this.#find(name);
     const { Id, Name } = await this.#network(network);
     if (container?.isRunning === true && !joins)
-      throw new DockerError(501, `Ottla cannot disconnect ${container.service.image} from a network: pause it instead`);
+      throw new DockerError(
+        501,
+        `Ottla cannot disconnect ${container.creation.Image} from a network: pause it instead`,
+      );
     const { networks } = container ?? this.#findForwarded(name) ?? {};
     if (joins) networks?.set(Name, { id: Id, aliases: EndpointConfig.Aliases });
     else networks?.delete(Name);
@@ -253,6 +273,11 @@ export class Daemon {
       .map(listEntryOf)
       .reverse();
     if (this.#engine === undefined) return exchange.send(200, own);
-    return this.#engine.forward<object[]>(exchange, (others) => Promise.resolve([...own, ...others]));
+    return this.#engine.forward<{ Ports?: { PublicPort?: number }[] | null }[]>(exchange, async (others) => {
+      // A list without a filter has the containers of other jobs too.
+      if (exchange.query.get('filters'))
+        await this.#engine?.relay(others.flatMap(({ Ports }) => Ports ?? []).map(({ PublicPort = 0 }) => PublicPort));
+      return [...own, ...others];
+    });
   }
 }

@@ -6,14 +6,18 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline, type Duplex } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { diskFileSystem, isLoopback, messageOf, readFileIfThere, systemClock, within } from '../../../base/index.ts';
+import { diskFileSystem, messageOf, readFileIfThere, systemClock, within } from '../../../base/index.ts';
 import { PortForwarder } from '../../../adapters/network/index.ts';
 import { readPropertiesFile, type Properties } from '../../../config/index.ts';
 import { isAccessible } from '../../settings/index.ts';
 import { DockerError } from '../hosted/docker-error.ts';
+import type { Reaper } from '../hosted/small-servers.ts';
 import type { Exchange } from './exchange.ts';
 
 const PING_MS = 5_000;
+/** Docker and Podman put these into a container. */
+const CONTAINER_MARKS = ['/.dockerenv', '/run/.containerenv'];
+const MAX_RELAYS = 256;
 const USUAL_SOCKET = '/var/run/docker.sock';
 export const PROPERTIES_FILE = join(homedir(), '.testcontainers.properties');
 
@@ -50,32 +54,46 @@ function optionsOf(
   const [ca, cert, key] = ['ca', 'cert', 'key'].map((name) =>
     readFileIfThere(diskFileSystem, join(DOCKER_CERT_PATH, `${name}.pem`)),
   );
-  const hasTls = protocol === 'https:' || !/^0?$/.test(DOCKER_TLS_VERIFY ?? '');
+  const hasTls = protocol === 'https:' || !/^(0|false|)$/.test(DOCKER_TLS_VERIFY ?? '');
   return { host: hostname.replace(/^\[|\]$/g, ''), port, ...(hasTls && { protocol: 'https:', ca, cert, key }) };
 }
 
 /** Resolves to the engine, or to the reason why there is none. */
-export async function findEngine(variables: NodeJS.ProcessEnv): Promise<Engine | string> {
-  let [host, problem] = ['', 'no Docker engine runs'];
-  try {
-    const named = variables['DOCKER_HOST'] || testcontainersProperties().get('docker.host');
-    for (host of named ? [named] : [hostOfContext(variables) ?? [], usualHosts(variables)].flat()) {
+export async function findEngine(given: NodeJS.ProcessEnv): Promise<Engine | string> {
+  let problem = 'no Docker engine runs';
+  const ofFile = testcontainersProperties();
+  // The libraries read each variable from that file too, such as DOCKER_HOST from docker.host.
+  const variables = { ...given };
+  for (const name of ['DOCKER_HOST', 'DOCKER_TLS_VERIFY', 'DOCKER_CERT_PATH'])
+    variables[name] ||= ofFile.get(name.toLowerCase().replaceAll('_', '.'));
+  variables['TESTCONTAINERS_HOST_OVERRIDE'] ||= ofFile.get('host.override');
+  const named = variables['DOCKER_HOST'];
+  for (const find of named
+    ? [() => named]
+    : [() => hostOfContext(variables), ...usualHosts(variables).map((each) => () => each)]) {
+    let host: string | undefined;
+    try {
+      if ((host = find()) === undefined) continue;
       const engine = new Engine(optionsOf(host, variables));
       const failure = await within(systemClock, PING_MS, engine.open(variables).catch(messageOf), 'it does not answer');
       if (failure === undefined) return engine;
       problem = `the engine at ${host} cannot be used: ${failure}`;
+    } catch (error) {
+      problem = `the settings for the engine ${host ?? "of Docker's context"} cannot be used: ${messageOf(error)}`;
     }
-  } catch (error) {
-    problem = `the settings for the engine ${host} cannot be used: ${messageOf(error)}`;
   }
   return problem;
 }
 
 export class Engine {
   readonly #options: RequestOptions;
-  /** Where the ports of its containers are, unless that is loopback. */
+  /** Where the ports of its containers are, unless that is localhost. */
   #portsHost: string | undefined;
-  readonly #relays = new Map<number, Promise<unknown>>();
+  /** Docker Desktop runs its containers in a virtual machine, also on Linux. */
+  #isDesktop = false;
+  readonly #relays = new Map<number, Promise<PortForwarder>>();
+  /** The ports on which this process passes the connections on to a Ryuk, by its own ports. */
+  readonly #taps = new Map<number, Promise<number>>();
 
   constructor(options: RequestOptions) {
     this.#options = options;
@@ -83,15 +101,20 @@ export class Engine {
 
   /** The path that a container mounts to reach the engine. */
   get socket(): string {
-    return process.platform === 'linux' ? (this.#options.socketPath ?? USUAL_SOCKET) : USUAL_SOCKET;
+    return process.platform === 'linux' && !this.#isDesktop ? (this.#options.socketPath ?? USUAL_SOCKET) : USUAL_SOCKET;
   }
 
   async open({ TESTCONTAINERS_HOST_OVERRIDE }: NodeJS.ProcessEnv): Promise<undefined> {
     if ((await this.ask('GET', '/_ping')) === undefined) throw new Error('it is no Docker engine');
     type Bridge = { IPAM?: { Config?: { Gateway?: string }[] | null } };
-    const bridge = isAccessible('/.dockerenv') ? await this.get<Bridge>('/networks/bridge') : undefined;
+    this.#isDesktop =
+      (await this.get<{ OperatingSystem?: string }>('/info').catch(() => undefined))?.OperatingSystem ===
+      'Docker Desktop';
+    const bridge = CONTAINER_MARKS.some((path) => isAccessible(path))
+      ? await this.get<Bridge>('/networks/bridge')
+      : undefined;
     const host = TESTCONTAINERS_HOST_OVERRIDE || (this.#options.host ?? bridge?.IPAM?.Config?.[0]?.Gateway);
-    this.#portsHost = host === undefined || isLoopback(host) ? undefined : host;
+    this.#portsHost = /^(localhost|127\.0\.0\.1|::1)$/.test(host ?? '') ? undefined : host;
     return undefined;
   }
 
@@ -111,10 +134,34 @@ export class Engine {
   async relay(ports: readonly number[]): Promise<void> {
     const host = this.#portsHost;
     if (host === undefined) return;
-    // A port that is taken here is that of the engine itself.
-    const open = (port: number): Promise<unknown> =>
-      new PortForwarder(() => port, host).open({ host: 'localhost', port }).catch(() => {});
-    await Promise.all(ports.map((port) => this.#relays.getOrInsertComputed(port, open)));
+    const open = async (port: number): Promise<PortForwarder> => {
+      const forwarder = new PortForwarder(() => port, host);
+      // A port that is taken here is that of the engine itself.
+      await forwarder.open({ host: 'localhost', port }).catch(() => {});
+      return forwarder;
+    };
+    await Promise.all(ports.filter(Boolean).map((port) => this.#relays.getOrInsertComputed(port, open)));
+    for (const [port, oldest] of [...this.#relays].slice(0, -MAX_RELAYS)) {
+      this.#relays.delete(port);
+      void oldest.then((each) => each.close());
+    }
+  }
+
+  /** Resolves to a port of this process that leads to the port of a Ryuk, so that the reaper sees its clients too. */
+  tap(port: number, newReaper: () => Reaper): Promise<number> {
+    return this.#taps.getOrInsertComputed(port, () => {
+      const reaper = newReaper();
+      const forwarder = new PortForwarder(
+        () => port,
+        this.#portsHost,
+        (client) => reaper.watch(client),
+      );
+      void reaper.done.then(() => {
+        this.#taps.delete(port);
+        return forwarder.close();
+      });
+      return forwarder.open({ host: 'localhost', port: 0 });
+    });
   }
 
   /**

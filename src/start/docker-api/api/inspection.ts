@@ -1,8 +1,9 @@
 /** Containers, images and networks as the Docker Engine API describes them. */
 import { hash } from 'node:crypto';
 import { isoTime } from '../../../base/index.ts';
+import type { Image } from '../../image/index.ts';
 import { hasLabel, type HostedContainer } from '../hosted/container.ts';
-import { wordsOf } from '../hosted/creation.ts';
+import { exposedPortsOf, wordsOf } from '../hosted/creation.ts';
 import { commandOf } from '../hosted/image-files.ts';
 
 /** A library that runs in a container itself connects to the gateway. */
@@ -17,7 +18,7 @@ const CONFIG = {
   ...{ Entrypoint: null, OnBuild: null, Labels: {} },
 };
 const HOST_CONFIG = {
-  ...{ RestartPolicy: { Name: 'no', MaximumRetryCount: 0 }, LogConfig: { Type: 'json-file', Config: {} } },
+  LogConfig: { Type: 'json-file', Config: {} },
   ...{ Privileged: false, ReadonlyRootfs: false, Memory: 0, NanoCpus: 0, ShmSize: 0, ExtraHosts: null },
 };
 const ADDRESSES = {
@@ -25,9 +26,17 @@ const ADDRESSES = {
   ...{ IPv6Gateway: '', GlobalIPv6Address: '', GlobalIPv6PrefixLen: 0 },
 };
 
-export const imageInspectionOf = (image: string): object => ({
+const emptyByName = (names: readonly string[]): object => Object.fromEntries(names.map((name) => [name, {}]));
+
+export const imageInspectionOf = (image: string, { ports, entryPoint, command }: Image): object => ({
   ...{ Id: imageId(image), RepoTags: [image], RepoDigests: [], Parent: '', Comment: 'Ottla', Author: '' },
-  ...{ Created: timeOf(0), DockerVersion: '', Config: CONFIG, Os: 'linux', Size: 0, VirtualSize: 0 },
+  ...{ Created: timeOf(0), DockerVersion: '', Os: 'linux', Size: 0, VirtualSize: 0 },
+  Config: {
+    ...CONFIG,
+    ExposedPorts: emptyByName(ports.map((port) => `${port}/tcp`)),
+    Entrypoint: entryPoint ? [entryPoint] : null,
+    Cmd: command ?? null,
+  },
   ...{ Architecture: process.arch === 'x64' ? 'amd64' : process.arch, Metadata: { LastTagTime: NEVER } },
   ...{ GraphDriver: { Name: 'ottla', Data: {} }, RootFS: { Type: 'layers', Layers: [] } },
 });
@@ -61,10 +70,14 @@ export function inspectionOf(container: HostedContainer): object {
   const { id, creation, service, status, isRunning } = container;
   const { HostConfig, NetworkingConfig: _, ...config } = creation;
   const [Path, ...Args] = commandOf(service);
+  const exposed = exposedPortsOf(creation, service.image);
   const published = Object.entries(Object.groupBy(portsOf(container), ({ target }) => `${target}/tcp`));
-  const Ports = Object.fromEntries(
-    published.map(([name, all = []]) => [name, all.map(({ port }) => ({ HostIp: '127.0.0.1', HostPort: `${port}` }))]),
-  );
+  const Ports = Object.fromEntries<object | null>([
+    ...(isRunning && service.networkMode !== 'host' ? exposed : []).map((name) => [name, null] as const),
+    ...published.map(
+      ([name, all = []]) => [name, all.map(({ port }) => ({ HostIp: '127.0.0.1', HostPort: `${port}` }))] as const,
+    ),
+  ]);
   const words = (given: typeof config.Cmd): string[] | null => (given ? wordsOf(given) : null);
   return {
     ...{
@@ -72,22 +85,30 @@ export function inspectionOf(container: HostedContainer): object {
       Created: timeOf(container.createdMs),
       Path,
       Args,
-      Image: imageId(service.image),
+      Image: imageId(creation.Image),
       Name: `/${service.name}`,
     },
     State: {
       ...{ Status: status, Running: isRunning, Paused: status === 'paused', Restarting: false, OOMKilled: false },
       ...{ Dead: false, Pid: 0, ExitCode: container.exitCode, Error: '' },
       ...{ StartedAt: timeOf(container.startedMs), FinishedAt: timeOf(container.finishedMs) },
-      ...(service.healthCheck && { Health: { Status: container.health, FailingStreak: 0, Log: [] } }),
+      ...(service.healthCheck && status !== 'created' && { Health: container.health }),
     },
-    ...{ ResolvConfPath: '', HostnamePath: '', HostsPath: '', LogPath: '', RestartCount: 0, Driver: 'ottla' },
+    ...{
+      ResolvConfPath: '',
+      HostnamePath: '',
+      HostsPath: '',
+      LogPath: '',
+      RestartCount: container.restartCount,
+      Driver: 'ottla',
+    },
     ...{ Platform: 'linux', MountLabel: '', ProcessLabel: '', AppArmorProfile: '', ExecIDs: null },
     HostConfig: { ...HOST_CONFIG, ...HostConfig, NetworkMode: HostConfig.NetworkMode || 'bridge' },
     ...{ GraphDriver: { Name: 'ottla', Data: {} }, Mounts: mountsOf(container) },
     Config: {
       ...{ ...CONFIG, ...config, Hostname: service.hostname, Labels: container.labels },
       ...{ Cmd: words(config.Cmd), Entrypoint: words(config.Entrypoint) },
+      ExposedPorts: emptyByName(exposed),
     },
     NetworkSettings: {
       ...{ Bridge: '', SandboxID: '', SandboxKey: '', HairpinMode: false, SecondaryIPAddresses: null },
@@ -101,7 +122,7 @@ export function inspectionOf(container: HostedContainer): object {
 export function listEntryOf(container: HostedContainer): object {
   const { id, service, status, exitCode, creation } = container;
   return {
-    ...{ Id: id, Names: [`/${service.name}`], Image: service.image, ImageID: imageId(service.image) },
+    ...{ Id: id, Names: [`/${service.name}`], Image: creation.Image, ImageID: imageId(creation.Image) },
     ...{ Command: commandOf(service).join(' '), Created: Math.floor(container.createdMs / 1_000) },
     Ports: portsOf(container).map(({ target, port }) => ({
       IP: '127.0.0.1',
@@ -128,6 +149,6 @@ export const filtersOf = (container: HostedContainer): Record<string, (wanted: s
   name: (wanted) => matchesName(container.service.name, wanted),
   label: (wanted) => hasLabel(container.labels, wanted),
   status: (wanted) => container.status === wanted,
-  ancestor: (wanted) => [wanted, `${wanted}:latest`].includes(container.service.image),
+  ancestor: (wanted) => [wanted, `${wanted}:latest`].includes(container.creation.Image),
   network: (wanted) => [...container.networks].some(([name, { id }]) => wanted === name || wanted === id),
 });

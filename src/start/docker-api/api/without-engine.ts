@@ -1,4 +1,4 @@
-/** The requests that an engine would answer, if there is none: what it is, and its networks. */
+/** The requests that an engine would answer, if there is none: what it is, its networks and its volumes. */
 import { availableParallelism, totalmem } from 'node:os';
 import * as v from 'valibot';
 import { isoTime, systemClock } from '../../../base/index.ts';
@@ -17,6 +17,8 @@ export interface DockerNetwork {
 const VERSION = '28.3.0';
 const NEW_NETWORK = v.object({ Name: v.string(), Labels: v.nullish(v.record(v.string(), v.string()), {}) });
 
+const NEW_VOLUME = v.object({ Name: v.nullish(v.string(), ''), Labels: NEW_NETWORK.entries.Labels });
+
 const networkOf = ({ Name, Labels }: Omit<DockerNetwork, 'Id'>): DockerNetwork => ({
   ...{ Name, Id: newId(), Created: isoTime(systemClock.now()), Scope: 'local', Driver: 'bridge', EnableIPv6: false },
   ...{ IPAM: { Driver: 'default', Options: null, Config: [{ Subnet: '127.0.0.0/8', Gateway: GATEWAY }] } },
@@ -27,6 +29,8 @@ const networkOf = ({ Name, Labels }: Omit<DockerNetwork, 'Id'>): DockerNetwork =
 export class WithoutEngine {
   readonly reason: string;
   readonly #networks = new Set(['bridge', 'host', 'none'].map((Name) => networkOf({ Name, Labels: {} })));
+  /** No container stores anything in them. */
+  readonly #volumes = new Map<string, Omit<DockerNetwork, 'Id'>>();
 
   constructor(reason: string) {
     this.reason = reason;
@@ -41,6 +45,12 @@ export class WithoutEngine {
     const { line, request } = exchange;
     const [, kind, name = ''] = /^\/(\w+)\/([^/]+)/.exec(exchange.path) ?? [];
     const Arch = process.arch === 'x64' ? 'amd64' : process.arch;
+    const passes = ({ Id = '', Name, Labels }: Omit<DockerNetwork, 'Id'> & { readonly Id?: string }): boolean =>
+      exchange.passes({
+        id: (wanted) => Id.startsWith(wanted),
+        name: (wanted) => matchesName(Name, wanted),
+        label: (wanted) => hasLabel(Labels, wanted),
+      });
     switch (line.replace(/\/$/, '')) {
       case 'HEAD /_ping':
       case 'GET /_ping':
@@ -70,16 +80,29 @@ export class WithoutEngine {
       case 'GET /images/json':
         return exchange.send(200, []);
       case 'GET /volumes':
-        return exchange.send(200, { Volumes: [], Warnings: null });
-      case 'GET /networks': {
-        const passes = ({ Id, Name, Labels }: DockerNetwork): boolean =>
-          exchange.passes({
-            id: (wanted) => Id.startsWith(wanted),
-            name: (wanted) => matchesName(Name, wanted),
-            label: (wanted) => hasLabel(Labels, wanted),
-          });
-        return exchange.send(200, [...this.#networks].filter(passes));
+        return exchange.send(200, { Volumes: [...this.#volumes.values()].filter(passes), Warnings: null });
+      case 'POST /volumes/create': {
+        const { Name, Labels } = await exchange.json(NEW_VOLUME);
+        const volume = {
+          Name: Name || newId(),
+          Labels,
+          Driver: 'local',
+          Mountpoint: '',
+          Scope: 'local',
+          Options: null,
+        };
+        return exchange.send(201, this.#volumes.getOrInsert(volume.Name, volume));
       }
+      case `GET /volumes/${name}`:
+      case `DELETE /volumes/${name}`: {
+        const volume = this.#volumes.get(name);
+        if (volume === undefined && !exchange.has('force')) throw new DockerError(404, `get ${name}: no such volume`);
+        if (request.method === 'GET') return exchange.send(200, volume);
+        this.#volumes.delete(name);
+        return exchange.send(204);
+      }
+      case 'GET /networks':
+        return exchange.send(200, [...this.#networks].filter(passes));
       case 'POST /networks/create': {
         const network = networkOf(await exchange.json(NEW_NETWORK));
         if (this.network(network.Name)) throw new DockerError(409, `network with name ${network.Name} already exists`);

@@ -12,8 +12,8 @@ export const MAX_ARCHIVE_BYTES = 64 * 1024 * 1024;
 const MAX_ENTRIES = 10_000;
 const GZIP = Buffer.from([0x1f, 0x8b]);
 
-/** Rejects with DockerError. */
-export async function unpack({ files }: HostedContainer, folder: string, archive: Buffer): Promise<void> {
+/** Resolves to the paths in the container. Rejects with DockerError. */
+export async function unpack({ files }: HostedContainer, folder: string, archive: Buffer): Promise<string[]> {
   try {
     const isCompressed = archive.subarray(0, GZIP.length).equals(GZIP);
     const bytes = isCompressed ? await promisify(gunzip)(archive, { maxOutputLength: MAX_ARCHIVE_BYTES }) : archive;
@@ -26,6 +26,7 @@ export async function unpack({ files }: HostedContainer, folder: string, archive
       if (header.type === 'file') await files.writeFile(path, data).then(() => files.chmod(path, 0o755));
       else if (header.type !== 'directory') throw new Error(`${header.name} is a ${header.type}`);
     }
+    return entries.map(({ header }) => posix.join('/', folder, header.name));
   } catch (error) {
     throw new DockerError(400, `Ottla cannot unpack the archive: ${messageOf(error)}`);
   }

@@ -27,7 +27,7 @@ import { ZOOKEEPER, type ComposeOptions, type ScriptResult } from '../../setting
 import { Cluster } from './cluster.ts';
 import { CONTROL_LABEL, type HostedContainer } from './container.ts';
 import { openRedpandaAdmin } from './redpanda-admin.ts';
-import { openPlaceholder } from './small-servers.ts';
+import { forwardPorts, openPlaceholder } from './small-servers.ts';
 import type { Summary } from './summary.ts';
 
 export interface BrokersOptions extends Pick<ComposeOptions, 'startedBy' | 'evidence'> {
@@ -39,7 +39,6 @@ interface Started {
   readonly service: ContainerSpec;
   /** The index in `container.servers` of the first server that this start has opened. */
   readonly firstServer: number;
-  readonly notes: Notes;
 }
 
 const GRACE_MS = 10_000;
@@ -59,8 +58,8 @@ export class Brokers {
   readonly #clusters = new Map<string, Cluster>();
   /** Only for brokers that are configured for ZooKeeper. */
   readonly #started = new WeakMap<HostedContainer['life'], Started>();
-  /** The container that has had its data in a volume or a folder of the host. */
-  readonly #volumes = new Map<string, HostedContainer>();
+  /** The id of the container that has had its data in a volume or a folder of the host. */
+  readonly volumes = new Map<string, string>();
 
   constructor(options: BrokersOptions, summary: Summary) {
     this.#options = options;
@@ -123,13 +122,14 @@ export class Brokers {
     service: ContainerSpec,
     queued: readonly (readonly string[])[],
   ): Promise<void> {
-    const node = this.read(service);
+    // The image's own port is often that of the inner listener, whose address is not meant for the host.
+    const named = service.ports.filter(({ target }) => container.namesPort(target));
+    const node = this.read(container.role === 'kafka' && named.length > 0 ? { ...service, ports: named } : service);
     const { given } = node;
     this.#checkVolume(container, given);
     const cluster = this.#join(container, node);
     const notes: Notes = new Map();
-    if (given.has(ZOOKEEPER))
-      this.#started.set(container.life, { service, notes, firstServer: container.servers.length });
+    if (given.has(ZOOKEEPER)) this.#started.set(container.life, { service, firstServer: container.servers.length });
     const configs = mergeProperties(cluster.canGrow ? OF_CLUSTER : new Map(), node.configs);
     const read = readCluster([{ ...node, configs }], [], new Set(), notes, {
       schemaRegistry: true,
@@ -146,7 +146,8 @@ export class Brokers {
     const jmxPort = Number(service.environment['KAFKA_JMX_PORT'] ?? service.environment['JMX_PORT']);
     if (jmxPort > 0)
       await openPlaceholder(container, jmxPort, () => this.#summary.refused(container, 'Ottla has no JMX'));
-    const closed = service.ports.map(({ target }) => target).filter((target) => !container.openPorts.has(target));
+    await forwardPorts(container);
+    const closed = named.map(({ target }) => target).filter((target) => !container.openPorts.has(target));
     for (const text of notes.keys()) this.#summary.note(container, text);
     if (closed.length > 0) this.#summary.note(container, `nothing listens on these ports: ${closed.join(', ')}`);
     this.#summary.hosted(container, releaseText(service, planned.release));
@@ -171,13 +172,13 @@ export class Brokers {
 
   /** Starts the broker again with these listeners, on the same data and ports. */
   async advertise(container: HostedContainer, listeners: string): Promise<void> {
-    const { service, firstServer, notes } = this.#started.get(container.life) as Started;
+    const { service, firstServer } = this.#started.get(container.life) as Started;
     const { trace = NO_TRACE } = service;
     const args = [...(trace.server?.args ?? []), '--override', `advertised.listeners=${listeners}`];
     const changed = { ...service, trace: { ...trace, server: trace.server && { ...trace.server, args } } };
     this.read(changed);
     for (const server of container.servers.splice(firstServer).reverse()) await server.stop(GRACE_MS);
-    for (const text of notes.keys()) this.#summary.retract(container, text);
+    this.#summary.retract(container);
     await this.start(container, changed, []);
   }
 
@@ -212,7 +213,7 @@ export class Brokers {
     const mount = container.service.mounts.get(dataMount(container.service, given) ?? '');
     if (mount === undefined || 'content' in mount) return;
     const source = 'path' in mount ? mount.path : mount.volume;
-    if (this.#volumes.getOrInsert(source, container) !== container)
+    if (this.volumes.getOrInsert(source, container.id) !== container.id)
       refuse(source, 'does not have the data of the earlier container, because Ottla keeps that in memory');
     this.#summary.note(container, `the data is in memory, and not in ${source}`);
   }

@@ -24,6 +24,20 @@ export interface Endpoint {
   readonly aliases: readonly string[];
 }
 
+/** As the API shows it. */
+export interface Health {
+  readonly Status: 'starting' | 'healthy' | 'unhealthy';
+  readonly FailingStreak: number;
+  readonly Log: readonly {
+    readonly Start: string;
+    readonly End: string;
+    readonly ExitCode: number;
+    readonly Output: string;
+  }[];
+}
+
+export const STARTING: Health = { Status: 'starting', FailingStreak: 0, Log: [] };
+
 export type Interpreter = Awaited<ReturnType<typeof loadInterpreter>>;
 
 /** Addresses for documentation (RFC 5737), at which no client can reach a broker of the host by mistake. */
@@ -59,12 +73,13 @@ export class HostedContainer extends EventEmitter<Record<'changed' | 'idle' | 'e
   /** Its published ports are known from the first start on. */
   service: ContainerSpec;
   status: 'created' | 'running' | 'paused' | 'exited' = 'created';
-  health: 'starting' | 'healthy' | 'unhealthy' = 'starting';
+  health: Health = STARTING;
+  restartCount = 0;
   exitCode = 0;
   startedMs: number | undefined;
   finishedMs: number | undefined;
-  /** Until then, further files may be copied in, so no server reads its files. By `systemClock.elapsed`. */
-  copyingUntilMs = 0;
+  /** Whether the latest request for it has copied files into it while it runs. */
+  isBeingFilled = false;
   /** Ends the commands of one start. */
   life = new AbortController();
   zooKeeperPort: number | undefined;
@@ -74,15 +89,20 @@ export class HostedContainer extends EventEmitter<Record<'changed' | 'idle' | 'e
   readonly #all: ReadonlySet<HostedContainer>;
 
   /** Throws DockerError. */
-  constructor(creation: Creation, name: string, all: ReadonlySet<HostedContainer>, { containerFiles }: Interpreter) {
+  constructor(
+    creation: Creation,
+    { name, image }: { readonly name: string; readonly image: string },
+    all: ReadonlySet<HostedContainer>,
+    { containerFiles }: Interpreter,
+  ) {
     super();
     this.setMaxListeners(0).log.setMaxListeners(0);
     this.creation = creation;
-    this.image = imageOf(creation.Image);
+    this.image = imageOf(image);
     this.role = this.image.role;
     this.address = ADDRESSES.find((free) => all.values().every(({ address }) => address !== free)) ?? '';
     this.labels = { ...creation.Labels };
-    this.service = specOf(creation, this.id, name || `ottla_${this.id.slice(0, 12)}`);
+    this.service = specOf(creation, this.id, name || `ottla_${this.id.slice(0, 12)}`, image);
     this.#all = all;
     this.files = containerFiles(this.withImage, { onWrite: (path) => this.#written.add(path) });
     this.portsChanged();
@@ -114,7 +134,10 @@ export class HostedContainer extends EventEmitter<Record<'changed' | 'idle' | 'e
 
   /** The container that a program in this one reaches under a name. */
   at(host: string): HostedContainer | undefined {
-    const name = host.toLowerCase();
+    const extra = this.creation.HostConfig.ExtraHosts.map((each) => each.split(/[:=](.*)/)).find(
+      ([each]) => each === host,
+    );
+    const name = (extra?.[1] ?? host).toLowerCase();
     if (isLoopback(name) || ['', '0.0.0.0'].includes(name)) return this;
     if (ADDRESSES.includes(name)) return this.#all.values().find(({ address }) => address === name);
     // A link is `name:alias`, and each part can be a path.
@@ -127,8 +150,17 @@ export class HostedContainer extends EventEmitter<Record<'changed' | 'idle' | 'e
 
   /** The container at an address, which can also be a port that it publishes on the host. */
   behind({ host, port }: Address): HostedContainer | undefined {
-    const isOfHost = host.endsWith('.internal') || (this.service.networkMode === 'host' && this.at(host) === this);
+    const isOfHost =
+      host.endsWith('.internal') ||
+      this.creation.HostConfig.ExtraHosts.includes(`${host}:host-gateway`) ||
+      (this.service.networkMode === 'host' && this.at(host) === this);
     return isOfHost ? this.#all.values().find((each) => each.publishes(port)) : this.at(host);
+  }
+
+  /** Whether its creation has this port, and not only its image. */
+  namesPort(target: number): boolean {
+    const { ExposedPorts, HostConfig } = this.creation;
+    return Object.keys({ ...ExposedPorts, ...HostConfig.PortBindings }).some((name) => parseInt(name) === target);
   }
 
   publishes(port: number): boolean {

@@ -2,6 +2,7 @@
 import * as v from 'valibot';
 import { MAX_PORT } from '../../../base/index.ts';
 import type { ContainerSpec, Mount, PublishedPort } from '../../container/index.ts';
+import { imageOf } from '../../image/index.ts';
 import { DockerError } from './docker-error.ts';
 
 const text = v.nullish(v.string(), '');
@@ -15,6 +16,9 @@ export const ENDPOINT = v.nullish(v.object({ Aliases: texts }), {});
 export const CREATION = v.looseObject({
   ...{ Image: text, Hostname: text, WorkingDir: text, Env: texts, Cmd: words, Entrypoint: words, Tty: flag },
   ...{ Labels: mapOf(v.string()), ExposedPorts: mapOf(v.unknown()) },
+  StopSignal: text,
+  StopTimeout: v.nullish(v.number()),
+  Shell: texts,
   Healthcheck: v.nullish(
     v.object({
       Test: texts,
@@ -26,7 +30,8 @@ export const CREATION = v.looseObject({
   ),
   HostConfig: v.nullish(
     v.looseObject({
-      ...{ NetworkMode: text, Binds: texts, Links: texts, VolumesFrom: texts, AutoRemove: flag, PublishAllPorts: flag },
+      ...{ NetworkMode: text, Binds: texts, Links: texts, ExtraHosts: texts, AutoRemove: flag, PublishAllPorts: flag },
+      RestartPolicy: v.nullish(v.object({ Name: text, MaximumRetryCount: v.nullish(v.number(), 0) }), {}),
       PortBindings: mapOf(v.nullish(v.array(v.object({ HostIp: text, HostPort: text })), [])),
       Mounts: v.nullish(v.array(v.looseObject({ Type: text, Source: text, Target: text })), []),
     }),
@@ -43,15 +48,29 @@ export const variablesOf = (entries: readonly string[]): Record<string, string> 
 
 export const wordsOf = (given: Creation['Cmd']): string[] => [given ?? []].flat();
 
-function portsOf({ ExposedPorts, HostConfig: { PortBindings, PublishAllPorts } }: Creation): PublishedPort[] {
-  const names = new Set(Object.keys({ ...(PublishAllPorts && ExposedPorts), ...PortBindings }));
-  return [...names].flatMap((name) => {
-    const bindings = PortBindings[name] ?? [];
-    const target = Number(name.replace(/\/tcp$/, ''));
+/** Such as `9092/tcp`, which a client may write without its protocol. */
+const portName = (name: string): string => name.toLowerCase().replace(/^\d+$/, '$&/tcp');
+
+/** With those of the image. */
+export const exposedPortsOf = ({ ExposedPorts }: Creation, image: string): string[] => [
+  ...new Set([...Object.keys(ExposedPorts), ...imageOf(image).ports.map(String)].map(portName)),
+];
+
+function portsOf(creation: Creation, image: string): PublishedPort[] {
+  const { PortBindings, PublishAllPorts, NetworkMode } = creation.HostConfig;
+  const bound = Map.groupBy(Object.entries(PortBindings), ([name]) => portName(name));
+  const names = new Set([...bound.keys(), ...(PublishAllPorts ? exposedPortsOf(creation, image) : [])]);
+  return [...(NetworkMode === 'host' ? [] : names)].flatMap((name) => {
+    const texts = (bound.get(name) ?? []).flatMap(([, bindings]) => bindings.map(({ HostPort }) => HostPort));
     // A client may name one port for IPv4 and for IPv6.
-    const ports = [...new Set(bindings.length === 0 ? [0] : bindings.map(({ HostPort }) => Number(HostPort)))];
-    if (![target, ...ports].every((each) => Number.isInteger(each) && each >= 0 && each <= MAX_PORT))
-      throw new DockerError(501, `Ottla publishes only single ports for TCP, not ${name}`);
+    const numbers = [name, ...new Set(texts.length === 0 ? [''] : texts)].map((each) =>
+      Number(each.replace(/\/tcp$/, '')),
+    );
+    const [target = 0, ...ports] = numbers;
+    if (/\/(udp|sctp)$/.test(name) || texts.some((each) => /^\d+-\d+$/.test(each)))
+      throw new DockerError(501, `Ottla publishes only single ports for TCP, not ${[name, ...texts].join(' on ')}`);
+    if (!numbers.every((each) => Number.isInteger(each) && each >= 0 && each <= MAX_PORT))
+      throw new DockerError(400, `invalid port specification: ${[name, ...texts].join(' on ')}`);
     return ports.map((port) => ({ target, port, host: undefined }));
   });
 }
@@ -70,18 +89,21 @@ function mountsOf({ HostConfig: { Binds, Mounts } }: Creation): Map<string, Moun
   );
 }
 
-/** Throws DockerError. */
-export function specOf(creation: Creation, id: string, name: string): ContainerSpec {
-  const { Image: image, Hostname, Env, Entrypoint, Cmd, WorkingDir, Healthcheck, HostConfig } = creation;
-  if (HostConfig.VolumesFrom.length > 0 || /^(container:|none$)/.test(HostConfig.NetworkMode))
-    throw new DockerError(501, `Ottla cannot give ${image} VolumesFrom, or the NetworkMode none or container`);
+/** Throws DockerError. @param image the known image that it counts as */
+export function specOf(creation: Creation, id: string, name: string, image: string): ContainerSpec {
+  const { Hostname, Env, Entrypoint, Cmd, WorkingDir, Healthcheck, Shell, HostConfig } = creation;
   const [kind = 'NONE', ...check] = Healthcheck?.Test ?? [];
   return {
     ...{ name, image, hostname: Hostname || id.slice(0, 12), environment: variablesOf(Env) },
-    ...{ ports: portsOf(creation), mounts: mountsOf(creation), workingFolder: WorkingDir || undefined },
+    ...{ ports: portsOf(creation, image), mounts: mountsOf(creation), workingFolder: WorkingDir || undefined },
     program: [...wordsOf(Entrypoint).filter(Boolean), ...wordsOf(Cmd)],
     hasEntryPoint: wordsOf(Entrypoint).length > 0,
-    healthCheck: kind === 'NONE' ? undefined : kind === 'CMD' ? check : ['/bin/sh', '-c', ...check],
+    healthCheck:
+      kind === 'NONE'
+        ? undefined
+        : kind === 'CMD'
+          ? check
+          : [...(Shell.length > 0 ? Shell : ['/bin/sh', '-c']), ...check],
     networkMode: HostConfig.NetworkMode === 'host' ? 'host' : undefined,
     aliases: [],
   };

@@ -1,15 +1,18 @@
 /** Starts, stops and removes the containers of this process, and runs their commands. */
 import { once } from 'node:events';
-import { messageOf, probePort, Sequence, systemClock, systemRandom, within } from '../../../base/index.ts';
-import { refusedLine, runProgram, type Live, type PublishedPort } from '../../container/index.ts';
+import { isoTime, messageOf, probePort, Sequence, systemClock, systemRandom, within } from '../../../base/index.ts';
+import { refusedLine, runProgram, shortened, type Live, type PublishedPort } from '../../container/index.ts';
 import { unpack } from './archives.ts';
 import type { BrokersOptions } from './brokers.ts';
-import { CONTROL_LABEL, hasLabel, HostedContainer, type Interpreter } from './container.ts';
+import { CONTROL_LABEL, hasLabel, HostedContainer, STARTING, type Interpreter } from './container.ts';
 import type { Creation } from './creation.ts';
 import { DockerError } from './docker-error.ts';
+import { refuseFields } from './fields.ts';
 import { commandOf } from './image-files.ts';
 import { networkOf } from './network.ts';
 import { Servers } from './servers.ts';
+import { KILL, signalOf, type Signal } from './signals.ts';
+import { Reaper } from './small-servers.ts';
 import type { Summary } from './summary.ts';
 
 export interface Command {
@@ -28,17 +31,29 @@ export interface CommandResult {
 }
 
 /** As in Docker. */
-export const EXIT = { cannotRun: 126, killed: 137, terminated: 143 } as const;
+export const EXIT = { cannotRun: 126, killed: 137 } as const;
 /** Below the ports that systems give out, so that none is taken before the server of the container opens it. */
 const FREE_PORTS = { first: 20_000, count: 12_000 };
 /** The longest time for which a request waits until the main command has used what the request has brought. */
 const SETTLE_MS = 5_000;
-/** Some modules copy the config after the start script, and rely on the slow start of the real server. */
-const COPYING_MS = 300;
-const HEALTH = { intervalMs: 30_000, timeoutMs: 30_000, retries: 3, whileStartingMs: 250 };
+/** Docker's defaults and limits. While a container starts, Ottla checks more often. */
+const HEALTH = {
+  intervalMs: 30_000,
+  timeoutMs: 30_000,
+  retries: 3,
+  results: 5,
+  characters: 4_096,
+  whileStartingMs: 250,
+};
+const RESTART_MS = { first: 100, longest: 60_000 };
+/** The longest delay of a timer. */
+const FOREVER_MS = 2 ** 31 - 1;
+
+const limitOf = (ms: number): number => (ms < 0 ? FOREVER_MS : Math.min(ms, FOREVER_MS));
 
 export class Lifecycle {
   readonly all = new Set<HostedContainer>();
+  onRemoved: ((container: HostedContainer) => void) | undefined;
   readonly #interpreter: Interpreter;
   readonly #summary: Summary;
   readonly #servers: Servers;
@@ -51,14 +66,31 @@ export class Lifecycle {
   constructor(options: BrokersOptions, interpreter: Interpreter, summary: Summary) {
     this.#interpreter = interpreter;
     this.#summary = summary;
-    this.#servers = new Servers(options, summary, (labels) => {
+    this.#servers = new Servers(options, summary, (ryuk) => {
+      const reaper = this.newReaper();
+      void reaper.done.then(() => this.#end(ryuk, 0, 0));
+      return reaper;
+    });
+  }
+
+  /** For a Ryuk of this process or of the engine. */
+  newReaper(): Reaper {
+    return new Reaper((labels) => {
       for (const each of this.all)
         if (each.role !== 'ryuk' && labels.every((label) => hasLabel(each.labels, label))) void this.remove(each);
     });
   }
 
-  create(creation: Creation, name: string): HostedContainer {
-    const container = new HostedContainer(creation, name, this.all, this.#interpreter);
+  /** After the removal of a volume, another container may have one of that name. */
+  forgetVolume(name: string): void {
+    this.#servers.brokers.volumes.delete(name);
+  }
+
+  /** Throws DockerError. @param image the known image that it counts as */
+  create(creation: Creation, name: string, image: string): HostedContainer {
+    refuseFields(creation);
+    signalOf(creation.StopSignal || 'TERM');
+    const container = new HostedContainer(creation, { name, image }, this.all, this.#interpreter);
     this.all.add(container);
     return container;
   }
@@ -68,70 +100,136 @@ export class Lifecycle {
     await this.#inTurn(container, async () => {
       if (container.isRunning || !this.all.has(container)) return;
       const ports = await Promise.all(container.service.ports.map((each) => this.#publish(each)));
-      const life = new AbortController();
-      const state = { status: 'running', health: 'starting', exitCode: 0, startedMs: systemClock.now() } as const;
-      Object.assign(container, { ...state, life, service: { ...container.service, ports } });
-      this.#busy.add(container);
-      const main = this.#runMain(container);
-      this.#mainCommands.set(container, main);
-      void main.then(async (status) => {
-        if (status !== undefined && !life.signal.aborted) await this.stop(container, 0, status);
-        if (container.life === life) this.#setIdle(container);
-      });
-      void this.#checkHealth(container);
+      container.service = { ...container.service, ports };
+      this.#begin(container);
     });
     await this.settle(container);
   }
 
-  /** Rejects with DockerError. */
+  #begin(container: HostedContainer): void {
+    const life = new AbortController();
+    Object.assign(container, { status: 'running', health: STARTING, exitCode: 0, startedMs: systemClock.now(), life });
+    this.#busy.add(container);
+    const main = this.#runMain(container);
+    this.#mainCommands.set(container, main);
+    void main.then(async (status) => {
+      if (status !== undefined && !life.signal.aborted) await this.#afterExit(container, status);
+      if (container.life === life) this.#setIdle(container);
+    });
+    void this.#checkHealth(container);
+  }
+
+  /** The main command has ended by itself. A command that Ottla has refused would end in the same way again. */
+  async #afterExit(container: HostedContainer, exitCode: number): Promise<void> {
+    const { life, restartCount, creation } = container;
+    const { Name, MaximumRetryCount } = creation.HostConfig.RestartPolicy;
+    const retries = Name === 'on-failure' && exitCode !== 0 && restartCount < (MaximumRetryCount || Infinity);
+    if (exitCode === EXIT.cannotRun || !(retries || /^(always|unless-stopped)$/.test(Name)))
+      return this.#end(container, 0, exitCode);
+    await this.#sleep(
+      container,
+      Math.min(RESTART_MS.first * 2 ** restartCount, RESTART_MS.longest),
+      life.signal,
+      'main',
+    );
+    await this.#inTurn(container, async () => {
+      if (life.signal.aborted) return;
+      await this.#stopPrograms(container, 0);
+      container.restartCount++;
+      this.#begin(container);
+    });
+  }
+
+  /**
+   * Some modules copy the config of the server right after its start script, and rely on the slow start of the real server. If
+   * the script was faster here, it runs again. Rejects with DockerError.
+   */
   async copy(container: HostedContainer, folder: string, archive: Buffer): Promise<void> {
-    if (container.isRunning) container.copyingUntilMs = systemClock.elapsed() + COPYING_MS;
+    const followsCopy = container.isBeingFilled;
+    container.isBeingFilled = container.isRunning;
     await container.waitingPorts.close();
-    await unpack(container, folder, archive);
-    container.emit('changed');
+    const paths = await unpack(container, folder, archive);
+    if (!followsCopy || !paths.includes(container.image.configFile ?? '')) return;
+    await this.#inTurn(container, async () => {
+      if (!container.isRunning || !this.#servers.hasStarted(container)) return;
+      await this.#stopPrograms(container, 0);
+      await this.#servers.brokers.remove(container);
+      this.#summary.retract(container);
+      this.#begin(container);
+    });
   }
 
   /** For a client that begins to wait: resolves when the main command has nothing more to do, so that its first try succeeds. */
   async settle(container: HostedContainer): Promise<void> {
-    container.copyingUntilMs = 0;
+    container.isBeingFilled = false;
     container.emit('changed');
     if (this.#busy.has(container)) await within(systemClock, SETTLE_MS, once(container, 'idle'), undefined);
   }
 
-  async stop(container: HostedContainer, graceMs: number, exitCode?: number, restarts = false): Promise<void> {
+  /** @param graceMs the time for a shutdown; negative for no limit */
+  async signal(
+    container: HostedContainer,
+    { exitCode, isKill }: Signal,
+    graceMs: number,
+    restarts = false,
+  ): Promise<void> {
+    if (exitCode === undefined) return;
+    const isGraceful = !isKill && graceMs !== 0;
+    await this.#end(container, isGraceful ? limitOf(graceMs) : 0, isGraceful ? exitCode : EXIT.killed, restarts);
+  }
+
+  /** Kills the container if it outlasts the signal. */
+  async stop(container: HostedContainer, signal: Signal, graceMs: number, restarts = false): Promise<void> {
+    const { life } = container;
+    await this.signal(container, signal, graceMs, restarts);
+    if (container.isRunning && signal.exitCode === undefined)
+      await this.#sleep(container, limitOf(graceMs), life.signal, 'other');
+    if (container.life === life) await this.signal(container, KILL, 0, restarts);
+  }
+
+  async #end(container: HostedContainer, graceMs: number, exitCode: number, restarts = false): Promise<void> {
     await this.#inTurn(container, async () => {
       if (!container.isRunning) return;
-      container.life.abort();
-      container.openPorts.clear();
-      // A broker stops before its voter, because its handover needs the quorum.
-      const stopServers = async (): Promise<void> => {
-        for (const server of container.servers.splice(0).reverse()) await server.stop(graceMs);
-      };
-      await stopServers();
-      // A start that was in progress has opened more.
-      await this.#mainCommands.get(container);
-      await container.waitingPorts.close();
-      await stopServers();
-      container.openPorts.clear();
-      container.portsChanged();
-      delete container.labels[CONTROL_LABEL];
-      const code = exitCode ?? (graceMs > 0 ? EXIT.terminated : EXIT.killed);
-      Object.assign(container, { status: 'exited', exitCode: code, finishedMs: systemClock.now() });
+      await this.#stopPrograms(container, graceMs);
+      const { Status, Log } = container.health;
+      const { ExitCode = 0, Output = '' } = Log.at(-1) ?? {};
+      if (Status !== 'healthy' && ExitCode !== 0)
+        this.#summary.add(
+          `${container.creation.Image} was not healthy: its check ended with code ${ExitCode}: ${shortened(Output) || 'no output'}`,
+        );
+      Object.assign(container, { status: 'exited', exitCode, finishedMs: systemClock.now() });
       container.emit('exited');
     });
     if (container.creation.HostConfig.AutoRemove && !restarts) await this.#delete(container);
   }
 
+  async #stopPrograms(container: HostedContainer, graceMs: number): Promise<void> {
+    container.life.abort();
+    container.openPorts.clear();
+    // A broker stops before its voter, because its handover needs the quorum.
+    const stopServers = async (): Promise<void> => {
+      for (const server of container.servers.splice(0).reverse()) await server.stop(graceMs);
+    };
+    await stopServers();
+    // A start that was in progress has opened more.
+    await this.#mainCommands.get(container);
+    await container.waitingPorts.close();
+    await stopServers();
+    container.openPorts.clear();
+    container.portsChanged();
+    delete container.labels[CONTROL_LABEL];
+  }
+
   /** Throws DockerError. */
   setPaused(container: HostedContainer, isPaused: boolean): void {
     if (!['kafka', 'redpanda'].includes(container.role))
-      throw new DockerError(501, `Ottla pauses only brokers, not ${container.service.image}`);
+      throw new DockerError(501, `Ottla pauses only brokers, not ${container.creation.Image}`);
     for (const server of container.servers) server.setPaused?.(isPaused);
     container.status = isPaused ? 'paused' : 'running';
   }
 
   async remove(container: HostedContainer): Promise<void> {
-    await this.stop(container, 0);
+    await this.signal(container, KILL, 0);
     await this.#delete(container);
   }
 
@@ -142,6 +240,7 @@ export class Lifecycle {
       this.all.delete(container);
       for (const { port } of container.service.ports) this.#givenPorts.delete(port);
       container.emit('removed');
+      this.onRemoved?.(container);
       const folder = container.role === 'ryuk' ? undefined : this.#servers.brokers.evidenceFolderOf(container);
       folder?.write({ 'container.log': container.log.lines.map(({ text }) => text).join('') });
     });
@@ -225,12 +324,31 @@ export class Lifecycle {
     const [intervalMs, retries] = [Interval / 1e6 || HEALTH.intervalMs, Retries || HEALTH.retries];
     let healthyMs = startedMs + StartPeriod / 1e6;
     for (await this.settle(container); !life.signal.aborted;) {
-      const signal = AbortSignal.timeout(Math.ceil(Timeout / 1e6) || HEALTH.timeoutMs);
-      const { status } = await this.run(container, { words: service.healthCheck, signal }).catch(() => ({ status: 1 }));
-      if (life.signal.aborted) return;
-      if (status === 0) [container.health, healthyMs] = ['healthy', systemClock.now()];
-      else if (systemClock.now() - healthyMs >= retries * intervalMs) container.health = 'unhealthy';
-      const ms = container.health === 'starting' ? Math.min(intervalMs, HEALTH.whileStartingMs) : intervalMs;
+      if (container.status !== 'paused') {
+        const Start = isoTime(systemClock.now());
+        const signal = AbortSignal.timeout(Math.ceil(Timeout / 1e6) || HEALTH.timeoutMs);
+        const failure = (error: unknown): CommandResult => ({ status: 1, stdout: '', stderr: messageOf(error) });
+        const { status, stdout, stderr } = await this.run(container, { words: service.healthCheck, signal }).catch(
+          failure,
+        );
+        if (life.signal.aborted) return;
+        const Output = signal.aborted ? 'Health check exceeded timeout' : (stdout + stderr).slice(0, HEALTH.characters);
+        const result = {
+          Start,
+          End: isoTime(systemClock.now()),
+          ExitCode: signal.aborted ? -1 : (status ?? -1),
+          Output,
+        };
+        if (status === 0) healthyMs = systemClock.now();
+        const FailingStreak = Math.max(Math.floor((systemClock.now() - healthyMs) / intervalMs), 0);
+        const { Status, Log } = container.health;
+        container.health = {
+          Status: status === 0 ? 'healthy' : FailingStreak >= retries ? 'unhealthy' : Status,
+          FailingStreak,
+          Log: [...Log, result].slice(-HEALTH.results),
+        };
+      }
+      const ms = container.health.Status === 'starting' ? Math.min(intervalMs, HEALTH.whileStartingMs) : intervalMs;
       await this.#sleep(container, ms, life.signal, 'other');
     }
   }

@@ -1,5 +1,4 @@
 /** Starts what the start script of a container asks for: a broker, a schema registry, or a port that stands for ZooKeeper. */
-import { sleep, systemClock } from '../../../base/index.ts';
 import {
   NO_TRACE,
   serverStart,
@@ -16,7 +15,7 @@ import { propertiesText, type ScriptResult } from '../../settings/index.ts';
 import { Brokers, type BrokersOptions } from './brokers.ts';
 import type { HostedContainer } from './container.ts';
 import { startRegistry } from './registry.ts';
-import { openPlaceholder, openRyuk } from './small-servers.ts';
+import { forwardPorts, openPlaceholder, openRyuk, type Reaper } from './small-servers.ts';
 import type { Summary } from './summary.ts';
 
 /** What the script of one start has prepared for its broker. */
@@ -25,23 +24,23 @@ interface Preparation {
   readonly calls: Call[];
   /** Scripts that have written to ZooKeeper. */
   readonly queued: (readonly string[])[];
+  hasStarted: boolean;
 }
 
-const CHECK_MS = 2;
 const started = ({ args }: Call): Answer => ({ status: 0, stdout: '', isServer: args[0] !== '-daemon' });
 
 export class Servers {
   readonly brokers: Brokers;
   readonly #options: BrokersOptions;
   readonly #summary: Summary;
-  readonly #removeLabelled: (labels: readonly string[]) => void;
+  readonly #newReaper: (ryuk: HostedContainer) => Reaper;
   readonly #preparations = new WeakMap<HostedContainer['life'], Preparation>();
 
-  constructor(options: BrokersOptions, summary: Summary, removeLabelled: (labels: readonly string[]) => void) {
+  constructor(options: BrokersOptions, summary: Summary, newReaper: (ryuk: HostedContainer) => Reaper) {
     this.brokers = new Brokers(options, summary);
     this.#options = options;
     this.#summary = summary;
-    this.#removeLabelled = removeLabelled;
+    this.#newReaper = newReaper;
   }
 
   /** For a script with `--zookeeper`. Start scripts create users with it before the broker runs. */
@@ -50,6 +49,11 @@ export class Servers {
       return this.brokers.runScript(container, words);
     this.#preparationOf(container).queued.push(words);
     return { status: 0, stdout: 'The broker of this container makes this change when it starts.\n', stderr: '' };
+  }
+
+  /** Whether the main command has called its server. */
+  hasStarted(container: HostedContainer): boolean {
+    return this.#preparationOf(container).hasStarted;
   }
 
   note(container: HostedContainer, text: string): void {
@@ -70,8 +74,7 @@ export class Servers {
     }
     const role = call.name === 'zookeeper-server-start' ? 'zookeeper' : container.role;
     const [written] = valuesOf(call.args, '--write-properties');
-    while (written === undefined && role !== 'zookeeper' && systemClock.elapsed() < container.copyingUntilMs)
-      await sleep(systemClock, CHECK_MS);
+    if (written === undefined) this.#preparationOf(container).hasStarted = true;
     await container.waitingPorts.close();
     try {
       const service = await this.#serviceOf(container, call);
@@ -82,7 +85,7 @@ export class Servers {
         );
         return { status: 0, stdout: '' };
       }
-      if (role === 'ryuk') await openRyuk(container, this.#removeLabelled);
+      if (role === 'ryuk') await openRyuk(container, this.#newReaper(container));
       else if (role === 'zookeeper') await this.#startZooKeeper(container, call);
       else if (role === 'registry') await this.#startRegistry(container, service);
       else await this.brokers.start(container, service, this.#preparationOf(container).queued);
@@ -110,11 +113,12 @@ export class Servers {
   async #startRegistry(container: HostedContainer, service: ContainerSpec): Promise<void> {
     for (const text of unreadVariables(service, 'registry')) this.#summary.note(container, text);
     await startRegistry(container, service, this.brokers, this.#options.testKit);
+    await forwardPorts(container);
     this.#summary.hosted(container, 'a schema registry');
   }
 
   #preparationOf({ life }: HostedContainer): Preparation {
-    return this.#preparations.getOrInsertComputed(life, () => ({ calls: [], queued: [] }));
+    return this.#preparations.getOrInsertComputed(life, () => ({ calls: [], queued: [], hasStarted: false }));
   }
 
   async #serviceOf(container: HostedContainer, call: Call): Promise<ContainerSpec> {

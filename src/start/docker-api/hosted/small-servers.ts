@@ -2,6 +2,7 @@
 import { createServer, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { listen, systemClock, type Timer } from '../../../base/index.ts';
+import { PortForwarder } from '../../../adapters/network/index.ts';
 import { ListenError } from '../../../server/index.ts';
 import { publishedAs, zooKeeperReply } from '../../container/index.ts';
 import type { HostedContainer } from './container.ts';
@@ -43,23 +44,54 @@ export const openPlaceholder = (container: HostedContainer, target: number, onCl
     }),
   );
 
-/** Each line of a client has filters. When no client is left, the containers that pass one are removed. */
-export async function openRyuk(container: HostedContainer, remove: (labels: readonly string[]) => void): Promise<void> {
-  const filters = new Set<string>();
-  let clients = 0;
-  let timer: Timer | undefined;
-  const reap = (): void => {
-    for (const labels of [...filters].map((each) => new URLSearchParams(each).getAll('label')))
-      if (labels.length > 0) remove(labels);
-  };
-  await open(container, RYUK_PORT, (socket) => {
-    clients++;
-    timer?.cancel();
-    socket.on('data', () => socket.bytesRead > MAX_BYTES && socket.destroy());
-    socket.once('close', () => --clients === 0 && (timer = systemClock.after(RECONNECTION_MS, reap)));
-    createInterface({ input: socket })
+/** Ryuk's rule: each line of a client has filters. When no client is left, the containers that pass one are removed. */
+export class Reaper {
+  readonly #remove: (labels: readonly string[]) => void;
+  readonly #filters = new Set<string>();
+  readonly #done = Promise.withResolvers<void>();
+  #clients = 0;
+  #timer: Timer | undefined;
+
+  constructor(remove: (labels: readonly string[]) => void) {
+    this.#remove = remove;
+  }
+
+  /** Resolves after the removal, when Ryuk ends. */
+  get done(): Promise<void> {
+    return this.#done.promise;
+  }
+
+  watch(client: Socket, onLine?: () => void): void {
+    this.#clients++;
+    this.#timer?.cancel();
+    client.on('data', () => client.bytesRead > MAX_BYTES && client.destroy());
+    client.once('close', () => {
+      if (--this.#clients === 0 && this.#filters.size > 0)
+        this.#timer = systemClock.after(RECONNECTION_MS, () => this.#reap());
+    });
+    createInterface({ input: client })
       .on('error', () => {})
-      .on('line', (line) => filters.add(line) && socket.write('ACK\n'));
-  });
+      .on('line', (line) => this.#filters.add(line) && onLine?.());
+  }
+
+  #reap(): void {
+    for (const labels of [...this.#filters].map((each) => new URLSearchParams(each).getAll('label')))
+      if (labels.length > 0) this.#remove(labels);
+    this.#done.resolve();
+  }
+}
+
+export async function openRyuk(container: HostedContainer, reaper: Reaper): Promise<void> {
+  await open(container, RYUK_PORT, (socket) => reaper.watch(socket, () => socket.write('ACK\n')));
   container.printStart({});
+}
+
+/** A further port of the host for a port that listens. Rejects with the system's error. */
+export async function forwardPorts(container: HostedContainer): Promise<void> {
+  for (const { target, port } of container.service.ports) {
+    if ([undefined, port].includes(container.openPorts.get(target))) continue;
+    const forwarder = new PortForwarder(() => container.openPorts.get(target));
+    await forwarder.open({ host: 'localhost', port });
+    container.servers.push({ stop: () => forwarder.close() });
+  }
 }
