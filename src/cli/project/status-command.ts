@@ -49,7 +49,12 @@ async function exportsOf(service: ProjectService, folder: string, user: string |
   const settings = projectClients(service);
   const signIn =
     user === undefined ? settings.signIn : await (await import('./service-user.ts')).prepareUser(service, user);
-  return shellExports({ ...settings, signIn }, projectVariable({ folder, service }), process.env);
+  return shellExports(
+    { ...settings, signIn },
+    projectVariable({ folder, service }),
+    process.env,
+    service.containerVariables,
+  );
 }
 
 /** Has no secret. */
@@ -68,6 +73,7 @@ async function statusOf({ folder, pid, startedMs, isDetached, isReady, dataFolde
     uptimeMs: Math.max(0, Math.round(systemClock.now() - startedMs)),
     ...{ bootstrapServers, registryUrl, proxyUrl, consoleUrl, controlUrl, secureFolder },
     ...{ silentBrokers, silentServices, missingFiles, fullFolders },
+    dockerHost: service?.containerVariables?.['DOCKER_HOST'],
     dataFolders: isReady ? dataFolders : undefined,
   };
 }
@@ -83,6 +89,7 @@ function textOf(status: Awaited<ReturnType<typeof statusOf>>): string {
     'HTTP proxy': status.proxyUrl,
     Console: status.consoleUrl,
     'Control API': status.controlUrl,
+    'Docker API': status.dockerHost,
     'Client settings': status.secureFolder,
     Data: dataFolders && (dataFolders.join(', ') || 'in memory'),
     Uptime: durationText(uptimeMs),

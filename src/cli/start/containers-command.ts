@@ -1,15 +1,35 @@
 import { Command, Option } from 'commander';
-import { testKit } from './start-command.ts';
+import { messageOf } from '../../base/index.ts';
+import { readContents } from '../../operations/contents/index.ts';
+import { projectFileOf } from '../../start/project/index.ts';
+import { clusterOf, type StartFlags } from '../../start/settings/index.ts';
+import { parseImages, testKit } from './start-command.ts';
 
 /** The tag of the manual, because some modules of Testcontainers compare it with Confluent's versions. */
 const BUILT_IMAGE = 'ottla:8.0.0';
 
-/** The hidden command that `ottla run --containers` and `ottla-switch` start. */
+/** The hidden command that `--containers` and `ottla-switch` start. */
 export const containersCommand = (): Command =>
   new Command('serve-containers')
     .addOption(new Option('--started-by <package>').choices(['java']))
     .option('--kafka-image <name>', '', BUILT_IMAGE)
     .option('--evidence <folder>')
-    .action(async (flags: { kafkaImage: string }) =>
-      (await import('../../start/docker-api/index.ts')).serveContainers({ ...flags, testKit }),
-    );
+    .option('--images <name=image>', '', parseImages)
+    .option('--socket <path>')
+    .option('--as <release>')
+    .option('--strict')
+    .action(async (flags: { kafkaImage: string; startedBy?: 'java' }) => {
+      const images = flags.startedBy && (await imagesOfProject());
+      const { serveContainers } = await import('../../start/docker-api/index.ts');
+      return serveContainers({ ...flags, ...(images && { images }), testKit });
+    });
+
+/** The switch needs nothing else of the file, so it goes on if that cannot be read. */
+async function imagesOfProject(): Promise<StartFlags['images']> {
+  const path = projectFileOf('.');
+  try {
+    return path === undefined ? undefined : clusterOf(await readContents([path], process.env, path)).images;
+  } catch (error) {
+    return void process.stderr.write(`ottla: cluster.images has no effect: ${messageOf(error)}\n`);
+  }
+}

@@ -7,7 +7,7 @@ const GROUPS: readonly (readonly [heading: string, flags: RegExp])[] = [
     /^--(detach|port|data-dir|memory|brokers|topics|contents|compose|containers|secure|config|as|help)$/,
   ],
   ['The broker:', /^--(host|from|remote-storage|properties|acls|user|strict|no-project-file)$/],
-  ['Compose:', /^--(with-services|build)$/],
+  ['Compose and Testcontainers:', /^--(with-services|build|images|kafka-image)$/],
   ['Compatibility:', /^--(matrix|no-matrix|sign-in|junit|summary|coverage)$/],
   ['Findings:', /findings|baseline|evidence/],
   ['Schema registry and metrics:', /schema-registry|metrics/],

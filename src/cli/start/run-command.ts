@@ -37,11 +37,6 @@ export function runCommand(): Command {
   );
   for (const option of options) command.addOption(adapted(option));
   command
-    .option('--containers', 'run the Kafka containers of Testcontainers as Ottla (docs/testing/containers.md)')
-    .option(
-      '--kafka-image <name>',
-      "with --containers: Ottla's image, for a Kafka that other containers must reach (default ottla:8.0.0)",
-    )
     .option('--no-client-variables', 'set no variables with the addresses of the broker for the command')
     .option(
       '--fail-on-findings',

@@ -45,6 +45,7 @@ const PARSERS: Readonly<Partial<Record<FlagKind, (text: string, before: never) =
   'first port': (text) => (text === 'auto' ? 0 : parsePort(text)),
   brokers: parseBrokerCount,
   configs: parseConfigs,
+  images: parseImages,
   paths: (file, before: readonly string[] = []) => [...before, file],
 };
 
@@ -85,6 +86,12 @@ export function startCommand(): Command {
       'with --compose: Docker Compose starts the services that do not need Kafka, until the end',
     )
     .option('--build', 'with --with-services: Docker Compose builds their images first')
+    .option('--containers', 'run the Kafka containers of Testcontainers as Ottla (docs/testing/containers.md)')
+    .option(
+      '--kafka-image <name>',
+      "with --containers: Ottla's image, for a Kafka that other containers must reach (default ottla:8.0.0)",
+    )
+    .addOption(option('images'))
     .addOption(projectFileOption())
     .option('--properties <file>', 'a server.properties file of Apache Kafka')
     .addOption(option('metricsPort'))
@@ -250,4 +257,8 @@ export function parseConfigs(
   const equals = text.indexOf('=');
   if (equals < 1) throw new InvalidArgumentError('write it as name=value.');
   return new Map([...before, [text.slice(0, equals).trim(), text.slice(equals + 1).trim()]]);
+}
+
+export function parseImages(text: string, before: StartFlags['images'] = {}): StartFlags['images'] {
+  return { ...before, ...Object.fromEntries(parseConfigs(text)) };
 }

@@ -81,13 +81,20 @@ const quoted = (value: string): string =>
  * @param project the value of `PROJECT_VARIABLE`
  * @param inherited those of the shell, which may still have the variables of another project
  */
-export function shellExports(settings: ClientSettings, project: string, inherited: NodeJS.ProcessEnv): string[] {
+export function shellExports(
+  settings: ClientSettings,
+  project: string,
+  inherited: NodeJS.ProcessEnv,
+  ofContainers?: NodeJS.ProcessEnv,
+): string[] {
   const { JAVA_TOOL_OPTIONS, AWS_REGION } = inherited;
   const all: NodeJS.ProcessEnv = {
     ...clientVariables({ JAVA_TOOL_OPTIONS, AWS_REGION }, settings),
     [PROJECT_VARIABLE]: project,
+    ...ofContainers,
   };
   const replaced = [
+    ...(ofContainers === undefined ? [] : ['DOCKER_CONTEXT', 'DOCKER_TLS_VERIFY', 'DOCKER_CERT_PATH']),
     ...(PROJECT_VARIABLE in inherited ? printedNames() : []),
     ...Object.keys(all).filter((name) => name.startsWith('AWS_')),
   ];

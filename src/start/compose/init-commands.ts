@@ -10,6 +10,7 @@ import {
   traceOf,
   type Trace,
 } from '../container/index.ts';
+import { FOR_DOCKER } from '../image/index.ts';
 import { inStartOrder, isAwaited } from './file/dependencies.ts';
 import type { Service } from './file/service.ts';
 import { CHANGES, type InitCommand } from './init-containers.ts';
@@ -17,7 +18,7 @@ import { CHANGES, type InitCommand } from './init-containers.ts';
 export const changesKafka = ({ hasAdminProgram, hasRecords }: Trace): boolean => hasAdminProgram || hasRecords;
 
 async function initCommandsOf(service: Service, all: readonly Service[], hasRegistry: boolean): Promise<InitCommand[]> {
-  if (service.problems.length > 0) return [];
+  if (service.problems.length > 0 || service.image === FOR_DOCKER) return [];
   const { healthCheck: check = [], hooks } = service;
   const counts = (trace: Trace): boolean => changesKafka(trace) || (hasRegistry && trace.hasSchemas);
   const others = isBroker(service) ? initScriptsOf(service).map((path) => ['bash', path]) : [];
@@ -46,6 +47,7 @@ export async function initCommandsIn(services: readonly Service[]): Promise<Init
 export const withTraces = (services: readonly Service[]): Promise<Service[]> =>
   Promise.all(
     services.map(async (each) => {
+      if (each.image === FOR_DOCKER) return each;
       const trace = await traceOf(each, mainCommand(each));
       const doubts = [trace.server?.doubt ?? []]
         .flat()

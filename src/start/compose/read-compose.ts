@@ -13,7 +13,7 @@ import {
   type Notes,
   type PlannedCluster,
 } from '../container/index.ts';
-import type { Variables } from '../image/index.ts';
+import { checkImages, countsAs, type Variables } from '../image/index.ts';
 import { ZOOKEEPER, type ComposeOptions } from '../settings/index.ts';
 import { volumeFolderOf } from './data-folders.ts';
 import { filesWithoutFlag, readProject } from './file/compose-file.ts';
@@ -59,7 +59,8 @@ export async function readCompose(options: ComposeOptions, environment: Variable
   // With other files than `docker compose up` has, Compose would replace the developer's containers.
   const files = withServices === true && named.length === 1 ? usualFiles : named;
   const project = files.length === named.length ? ofNamed : readProject(files, environment, limit);
-  const services = project.services.map((each) => ({ ...each, mayRead }));
+  checkImages(options.images);
+  const services = project.services.map((each) => ({ ...each, mayRead, image: countsAs(each.image, options.images) }));
   const { active = [], inactive = [] } = Object.groupBy(
     await withTraces(options.port === 0 ? services.map(withFreePorts) : services),
     (each) => (isActive(each, project.variables) ? 'active' : 'inactive'),

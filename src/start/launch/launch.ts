@@ -10,7 +10,7 @@ import {
 import { bootId, bootTimeMs, openFileLimit, systemClock, systemRandom } from '../../base/index.ts';
 import { useLightHttpClasses } from '../../adapters/http/index.ts';
 import { askedInputs, readComposePlan } from './plan/compose-plan.ts';
-import { openImage } from '../image/index.ts';
+import { openImage, refuse } from '../image/index.ts';
 import { finishStart } from './ending/finish-start.ts';
 import type { ReadyEvent } from './ending/ready-event.ts';
 import { readyMessage, readyOutput } from './ending/ready-message.ts';
@@ -28,6 +28,7 @@ import { refuseShorterRetention, storeRetention } from './plan/retention.ts';
 import { withKeptPorts } from './plan/kept-ports.ts';
 import { dataFoldersOf, projectServiceOf } from './ending/project-service.ts';
 import { serveDiagnosis } from './runners/serve-diagnosis.ts';
+import { startContainersServer } from './containers-server.ts';
 import { checkRestart } from './plan/restart-check.ts';
 
 /**
@@ -62,7 +63,9 @@ export async function launch(
         ? await registerDetached(options, stopping, () => askedInputs(options, files))
         : undefined;
     // `ottla run --compose` waits for this start. Other starts register after their ready message, which then comes earlier.
-    if (registers && options.compose !== undefined) registration ??= await registerForeground(options, stopping);
+    const servesContainers = options.containers === true && onReady === undefined && supervisor === undefined;
+    if (registers && (options.compose !== undefined || servesContainers))
+      registration ??= await registerForeground(options, stopping);
     const container = options.image === undefined ? undefined : openImage(options, process.env, logger);
     if (options.writeProperties !== undefined) return container?.writeProperties(options.writeProperties);
     const input = { logger, variables: process.env, contents, container };
@@ -71,6 +74,13 @@ export async function launch(
       : readStartPlan(options, input));
     if (supervisor === undefined) await refuseShorterRetention(planned);
     if (options.check === true) return options.restarted === true ? await checkRestart(planned) : undefined;
+    const containers = servesContainers
+      ? await startContainersServer(
+          options,
+          process.env,
+          registration?.socketPath ?? refuse('--containers', 'needs the broker of a project: add --detach'),
+        )
+      : undefined;
     const plan = await withKeptPorts(planned, logger);
     registration?.planned(dataFoldersOf(plan));
     prepareStart(plan, logger);
@@ -97,13 +107,20 @@ export async function launch(
     let ready: ReadyEvent | undefined;
     await finishStart(plan, running, host, supervisor, (event) => {
       if (onReady !== undefined && 'brokers' in running) return onReady(plan, running, stopping, event);
-      ready = event;
-      if (options.detach !== true) process.stdout.write(readyOutput(event, options));
+      const advice = containers && [...event.advice, `For Testcontainers, set DOCKER_HOST=${containers.dockerHost}`];
+      ready = advice ? { ...event, advice } : event;
+      if (options.detach !== true) process.stdout.write(readyOutput(ready, options));
     });
     if (ready === undefined || stopping.isRequested) return;
     if ('brokers' in running) registration ??= await registerForeground(options, stopping);
     const diagnosis = 'brokers' in running && running.diagnosis ? await serveDiagnosis(running.diagnosis) : undefined;
-    registration?.ready(projectServiceOf(options, { plan, running, ready, diagnosis, files }), dataFoldersOf(plan));
+    registration?.ready(
+      {
+        ...projectServiceOf(options, { plan, running, ready, diagnosis, files }),
+        containerVariables: containers?.variables,
+      },
+      dataFoldersOf(plan),
+    );
     if (options.detach !== true) return;
     const { contentsProblem } = ready;
     if (contentsProblem !== undefined)

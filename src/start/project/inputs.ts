@@ -12,7 +12,7 @@ const MAX_FILES_OF_FOLDER = 100;
 const OF_BROKERS = /^(KAFKA_|SCHEMA_REGISTRY_|OTTLA_|CLUSTER_ID$)/;
 /** These have no effect on a broker, or count as flags. */
 const OF_CLIENTS =
-  /^(KAFKA_(BOOTSTRAP_SERVERS|BROKERS)|SCHEMA_REGISTRY_URL|OTTLA_(PROFILE|PROJECT|COMMAND_CONFIG|DETACHED|PROXY_URL|(CLIENT|CONTROL)_.+))$/;
+  /^(KAFKA_(BOOTSTRAP_SERVERS|BROKERS)|SCHEMA_REGISTRY_URL|OTTLA_(PROFILE|PROJECT|COMMAND_CONFIG|DETACHED|PROXY_URL|CONTAINERS|(CLIENT|CONTROL)_.+))$/;
 const WITH_PATHS = /^--(compose|contents|properties|faults|data-dir|from|secure)$/;
 
 const digestOf = (content: string | Buffer): string =>

@@ -69,6 +69,11 @@ export class Project {
     this.#folder = folder;
   }
 
+  /** For the Docker API. The path of a socket has a limit, so it has only the hash at the end of the project's name. */
+  get socketPath(): string {
+    return join(this.state, '../../sockets', basename(this.state).replace(/.*-/, ''));
+  }
+
   get logPath(): string {
     return this.#files.pathOf(LOG);
   }

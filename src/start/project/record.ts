@@ -52,6 +52,8 @@ export interface ProjectService {
   readonly retention?: Readonly<Record<string, string>>;
   readonly diagnosis?: DiagnosisEndpoint | undefined;
   readonly secureFolder?: string | undefined;
+  /** With `--containers`: those that lead Testcontainers to the Docker API of the project. */
+  readonly containerVariables?: NodeJS.ProcessEnv | undefined;
   /** One listener of each broker. */
   readonly brokers: readonly (Address & { readonly hasTls: boolean })[];
   readonly listeners: readonly Address[];

@@ -62,6 +62,10 @@ export class Registration {
     else unlessUnwritable(write);
   }
 
+  get socketPath(): string {
+    return this.#project.socketPath;
+  }
+
   get isReady(): boolean {
     return this.#record.isReady;
   }

@@ -19,6 +19,7 @@ export type FlagKind =
   | 'first port'
   | 'release'
   | 'configs'
+  | 'images'
   | 'way'
   | 'name'
   | 'path'
@@ -56,6 +57,11 @@ export const CLUSTER_FLAGS: Readonly<Record<ClusterFlagName, ClusterFlag>> = {
     '--compose <file>',
     'paths',
     'start the Kafka of a compose file without Docker; may be repeated (docs/testing/compose.md)',
+  ),
+  images: flag(
+    '--images <name=image>',
+    'images',
+    'with --containers or --compose: a known image that this one counts as, or docker to leave it to Docker; may be repeated (docs/testing/containers.md)',
   ),
   as: flag('--as <release>', 'release', 'offer clients the APIs and versions of an older Apache Kafka, such as 2.8'),
   strict: flag(

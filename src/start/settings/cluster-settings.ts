@@ -102,10 +102,11 @@ export function withCluster(flags: StartFlags, cluster: ClusterSettings, caller:
       stated === undefined ? undefined : name === 'config' ? configsOf(cluster) : valueAsFlag(name, stated, isForTests);
     const isGiven = ON_BY_DEFAULT.includes(name) ? flags[name] === false : flags[name] !== undefined;
     const isInConfig = name === 'strict' && flags.config?.has(imitationConfigs.strict) === true;
-    if (value === undefined || isInConfig || (isGiven && name !== 'config')) continue;
+    if (value === undefined || isInConfig || (isGiven && name !== 'config' && name !== 'images')) continue;
     const fitsCompose =
       name === 'compose' ? caller !== 'kit' : name !== 'port' || value === 0 || flags.compose === undefined;
     if (!fitsCompose || REPLACED_BY[name]?.(flags) !== undefined) displaced.push(name);
+    else if (name === 'images') values.set(name, { ...cluster.images, ...flags.images });
     else
       values.set(
         name,

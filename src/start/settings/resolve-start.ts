@@ -42,6 +42,8 @@ export function resolveStart(
     warn(
       `cluster.${name} has no effect, because ${isOfTest && name === 'compose' ? 'only `ottla start` and `ottla run` start a compose file' : 'a flag takes its place'}`,
     );
+  if (ofUser.images !== undefined && (given.containers ?? given.compose) === undefined)
+    refuse('--images', 'needs --containers or --compose');
   const hasSchemas = contents.some(({ schemas }) => schemas !== undefined);
   // A test has no registry unless it asks for one, which its contents can do too.
   const addsRegistry =

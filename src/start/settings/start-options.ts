@@ -137,6 +137,12 @@ interface CommonFlags extends ConfigFlags, ConsoleFlags, LogOptions {
   /** YAML or JSON files with topics, records, users and groups. */
   readonly contents?: readonly string[];
   readonly topics?: readonly TopicFlag[];
+  /** Whether it serves the Docker Engine API. */
+  readonly containers?: true;
+  /** Ottla's image in the user's engine. */
+  readonly kafkaImage?: string;
+  /** By the name of an image: the known image that it counts as, or `docker`. */
+  readonly images?: Readonly<Record<string, string>>;
   readonly stopWithStdin?: true;
   /** Whether the caller waits for the ready signal of this process, and then ends. */
   readonly detach?: true;
@@ -193,10 +199,6 @@ export interface KitFlags extends FindingFlags {
   readonly cell?: CellOfRun;
   /** Gets the counts of requests and errors, for `--coverage`. */
   readonly countsFolder?: string | undefined;
-  /** Whether `ottla run` serves the Docker Engine API. */
-  readonly containers?: true;
-  /** Ottla's image in the user's engine. */
-  readonly kafkaImage?: string;
 }
 
 interface TestClusterFlags {

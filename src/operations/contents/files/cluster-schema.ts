@@ -53,6 +53,7 @@ const SCHEMAS: Readonly<Record<FlagKind, Schema>> = {
       v.metadata({ properties: Object.fromEntries([...brokerConfigs.keys()].map((name) => [name, {}])) }),
     ),
   ),
+  images: mapOf(path),
   way: v.picklist(SIGN_IN_WAYS),
   name: v.pipe(text, v.regex(/^\P{C}+$/u, 'a name')),
   path,
@@ -66,7 +67,7 @@ const SCHEMAS: Readonly<Record<FlagKind, Schema>> = {
 };
 
 /** Only for advice: the schema refuses each property that `CLUSTER_FLAGS` lacks. */
-const FLAGS_WITHOUT_PROPERTY = /^(host|properties|withServices|build|control|(console|proxy)[A-Z]\w+)$/;
+const FLAGS_WITHOUT_PROPERTY = /^(host|properties|withServices|build|containers|control|(console|proxy)[A-Z]\w+)$/;
 
 function adviceOn(name: string): string | undefined {
   if (FLAGS_WITHOUT_PROPERTY.test(name))

@@ -92,6 +92,8 @@ export interface ClusterSettings {
   readonly user?: string;
   readonly config?: Readonly<Record<string, string | number | boolean>>;
   readonly compose?: string | readonly string[];
+  /** By the name of an image: the known image that it counts as, or `docker`. */
+  readonly images?: Readonly<Record<string, string>>;
   readonly remoteStorage?: string;
   readonly schemaRegistry?: boolean;
   readonly proxyPort?: number;

@@ -1,7 +1,7 @@
 /** What a container is, by its image and its variables. */
 import { splitList, type Properties } from '../../../config/index.ts';
 import { COMPATIBILITY_LEVELS, registryConfigs } from '../../../schemas/registry/index.ts';
-import { imageOf, partsOf, refuse, type Role } from '../../image/index.ts';
+import { FOR_DOCKER, imageOf, partsOf, refuse, type Role } from '../../image/index.ts';
 import { ZOOKEEPER } from '../../settings/index.ts';
 import type { ContainerSpec } from '../model/spec.ts';
 import { mainTrace } from '../programs/commands.ts';
@@ -43,6 +43,7 @@ export function registryConfigsOf({ image, environment }: ContainerSpec): Map<st
 export const isConfluentLocal = ({ image }: ContainerSpec): boolean => image.includes('confluent-local');
 
 export function roleOf(service: ContainerSpec): Role {
+  if (service.image === FOR_DOCKER) return 'other';
   const ofImage = imageOf(service.image).role;
   const { environment, program, ports } = service;
   const isProgram = program.length > 0;

@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import * as v from 'valibot';
 import { isoTime, sleep, systemClock } from '../../../base/index.ts';
+import { dockerAdvice } from '../../image/index.ts';
 import { MAX_ARCHIVE_BYTES, pack } from '../hosted/archives.ts';
 import type { LogLine } from '../hosted/container-log.ts';
 import { newId, type HostedContainer } from '../hosted/container.ts';
@@ -125,7 +126,10 @@ export class ContainerRoutes {
         return exchange.send(201, { Id });
       }
       default:
-        throw new DockerError(501, `Ottla does not have ${request.method} /containers/ID/${action} for its containers`);
+        throw new DockerError(
+          501,
+          `Ottla does not have ${request.method} /containers/ID/${action} for its containers. ${dockerAdvice(container.creation.Image)}`,
+        );
     }
     exchange.send(204);
   }

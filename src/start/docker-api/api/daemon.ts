@@ -2,8 +2,9 @@
 import * as v from 'valibot';
 import { isLoopback } from '../../../base/index.ts';
 import { hostsIn } from '../../container/index.ts';
-import { imageOf, partsOf, releaseOf, type Role } from '../../image/index.ts';
+import { countsAs, dockerAdvice, FOR_DOCKER, imageOf, partsOf, releaseOf, type Role } from '../../image/index.ts';
 import { surroundingRun } from '../../launch/index.ts';
+import type { StartOptions } from '../../settings/index.ts';
 import type { Endpoint, HostedContainer } from '../hosted/container.ts';
 import { CREATION, ENDPOINT, variablesOf, wordsOf, type Creation } from '../hosted/creation.ts';
 import { DockerError } from '../hosted/docker-error.ts';
@@ -16,7 +17,7 @@ import type { Exchange } from './exchange.ts';
 import { filtersOf, imageInspectionOf, listEntryOf } from './inspection.ts';
 import type { DockerNetwork, WithoutEngine } from './without-engine.ts';
 
-export interface DaemonOptions {
+export interface DaemonOptions extends Pick<StartOptions, 'images' | 'as'> {
   readonly lifecycle: Lifecycle;
   readonly summary: Summary;
   readonly engine: Engine | WithoutEngine;
@@ -76,7 +77,9 @@ export class Daemon {
     if (image && this.#roleOf(image) !== undefined)
       return exchange.send(
         200,
-        isPull ? { status: `Status: Image is up to date for ${image}` } : imageInspectionOf(image, imageOf(image)),
+        isPull
+          ? { status: `Status: Image is up to date for ${image}` }
+          : imageInspectionOf(image, imageOf(this.#countsAs(image))),
       );
     if (image && this.#engine === undefined)
       throw isPull ? this.#withoutEngine(image) : new DockerError(404, `No such image: ${image}`);
@@ -90,7 +93,12 @@ export class Daemon {
 
   #withoutEngine(image: string): DockerError {
     const { reason } = this.#options.engine as WithoutEngine;
-    return new DockerError(501, `${image} is no image that Ottla replaces, and ${reason}`);
+    if (this.#countsAs(image) === FOR_DOCKER)
+      return new DockerError(501, `the setting images leaves ${image} to Docker, but ${reason}`);
+    return new DockerError(
+      501,
+      `${image} is no image that Ottla replaces, and ${reason}. If it is a Kafka under another name, say which with --images`,
+    );
   }
 
   #find(name: string): HostedContainer | undefined {
@@ -102,8 +110,13 @@ export class Daemon {
     return this.#forwarded.entries().find(([id, each]) => id.startsWith(name) || each.name === name)?.[1];
   }
 
+  #countsAs(image: string): string {
+    return countsAs(image, this.#options.images);
+  }
+
   /** Undefined for an image that the engine runs. */
-  #roleOf(image: string): Role | undefined {
+  #roleOf(name: string): Role | undefined {
+    const image = this.#countsAs(name);
     const { role, isGeneral } = imageOf(image);
     if (this.#engine !== undefined && (role === 'ryuk' || isGeneral === true)) return undefined;
     return role === 'other' || role === 'proxy' || partsOf(image).repository.endsWith('ottla') ? undefined : role;
@@ -144,7 +157,7 @@ export class Daemon {
       );
     if (role === undefined || networks === undefined) return this.#createInEngine(exchange, creation, name, role);
     if (name !== '' && !NAME.test(name)) throw new DockerError(400, `Invalid container name (${name})`);
-    const container = lifecycle.create(creation, name, creation.Image);
+    const container = lifecycle.create(creation, name, this.#countsAs(creation.Image));
     const usual = creation.HostConfig.NetworkMode === 'host' ? 'host' : 'bridge';
     for (const [network, endpoint] of networks.size > 0 ? networks : [[usual, { id: '', aliases: [] }] as const])
       container.networks.set(network, endpoint);
@@ -187,7 +200,10 @@ export class Daemon {
       const environment = variablesOf(creation.Env);
       const hasZooKeeper = Object.keys(environment).some((each) => each.endsWith('ZOOKEEPER_CONNECT'));
       const release =
-        environment['OTTLA_AS'] ?? surroundingRun()?.as ?? releaseOf({ image, environment }, hasZooKeeper).release;
+        environment['OTTLA_AS'] ??
+        this.#options.as ??
+        surroundingRun()?.as ??
+        releaseOf({ image: this.#countsAs(image), environment }, hasZooKeeper).release;
       const replaced = { Image: kafkaImage, Env: [...creation.Env, `OTTLA_AS=${release}`] };
       exchange.body = Buffer.from(JSON.stringify({ ...(JSON.parse(String(exchange.body)) as object), ...replaced }));
     } else if (role !== undefined && (await engine.ask('GET', `/images/${image}/json`)) === undefined)
@@ -242,12 +258,11 @@ export class Daemon {
   /** Throws DockerError if a container of the engine needs one of this process. */
   #checkReach({ image, networks }: Forwarded, words: readonly string[], all = [...this.#options.lifecycle.all]): void {
     const hosts = new Set(words.flatMap((word) => word.toLowerCase().match(/[\w.-]+(?=:\d)/g) ?? []));
-    const advice = `Build Ottla's image in a clone of Ottla, and Kafka runs in the engine: docker build -t ${this.#options.kafkaImage} .`;
     for (const container of all.filter((each) => networks.keys().some((name) => each.networks.has(name)))) {
       const problem = `${image} cannot reach ${container.creation.Image}, which Ottla runs on the host`;
-      if (container.names.some((name) => hosts.has(name)))
-        throw new DockerError(501, `${problem}. ${container.role === 'redpanda' ? 'Use an image of Kafka' : advice}`);
-      this.#options.summary.add(`${problem}, although they share a network`);
+      const advice = dockerAdvice(container.creation.Image);
+      if (container.names.some((name) => hosts.has(name))) throw new DockerError(501, `${problem}. ${advice}`);
+      this.#options.summary.add(`${problem}, although they share a network. ${advice}`);
     }
   }
 
@@ -258,7 +273,7 @@ export class Daemon {
     if (container?.isRunning === true && !joins)
       throw new DockerError(
         501,
-        `Ottla cannot disconnect ${container.creation.Image} from a network: pause it instead`,
+        `Ottla cannot disconnect ${container.creation.Image} from a network: pause it instead. ${dockerAdvice(container.creation.Image)}`,
       );
     const { networks } = container ?? this.#findForwarded(name) ?? {};
     if (joins) networks?.set(Name, { id: Id, aliases: EndpointConfig.Aliases });

@@ -30,7 +30,7 @@ import { openRedpandaAdmin } from './redpanda-admin.ts';
 import { forwardPorts, openPlaceholder } from './small-servers.ts';
 import type { Summary } from './summary.ts';
 
-export interface BrokersOptions extends Pick<ComposeOptions, 'startedBy' | 'evidence'> {
+export interface BrokersOptions extends Pick<ComposeOptions, 'startedBy' | 'evidence' | 'as' | 'strict'> {
   readonly testKit: TestKit;
 }
 
@@ -68,10 +68,12 @@ export class Brokers {
 
   /** With the options and the cell of a surrounding run, which gets a note about an axis that a container cannot have. */
   get #flags(): ComposeOptions {
-    const { startedBy } = this.#options;
+    const { startedBy, as, strict } = this.#options;
     const flags: ComposeOptions = {
       ...{ mode: 'compose', compose: [], keepsData: false, removesServices: false, memory: true },
       ...{ metrics: false, schemaRegistry: true, ...(startedBy && { startedBy }) },
+      ...(as && { as }),
+      ...(strict && { strict }),
     };
     return (this.#completed ??= completeOptions(withCellOfRun(flags, {}) as ComposeOptions, {
       logger: silentLogger,

@@ -1,4 +1,5 @@
 /** What each field of `POST /containers/create` means here. fields.test.ts holds the table against the definition of the API. */
+import { dockerAdvice } from '../../image/index.ts';
 import type { Creation } from './creation.ts';
 import { DockerError } from './docker-error.ts';
 
@@ -34,5 +35,6 @@ export function refuseFields(creation: Creation): void {
       ({ Type }) => `a mount of the type '${Type}'`,
     ),
   ];
-  if (refused.length > 0) throw new DockerError(501, `Ottla cannot give ${Image} ${refused.join(', ')}`);
+  if (refused.length > 0)
+    throw new DockerError(501, `Ottla cannot give ${Image} ${refused.join(', ')}. ${dockerAdvice(Image)}`);
 }

@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { isoTime, messageOf, probePort, Sequence, systemClock, systemRandom, within } from '../../../base/index.ts';
 import { refusedLine, runProgram, shortened, type Live, type PublishedPort } from '../../container/index.ts';
+import { dockerAdvice } from '../../image/index.ts';
 import { unpack } from './archives.ts';
 import type { BrokersOptions } from './brokers.ts';
 import { CONTROL_LABEL, hasLabel, HostedContainer, STARTING, type Interpreter } from './container.ts';
@@ -272,7 +273,11 @@ export class Lifecycle {
     if (signal.aborted) return { status: EXIT.killed, stdout, stderr: '' };
     if (refusal === undefined) return { status: status === 'endless' ? undefined : status, stdout, stderr };
     this.#summary.refused(container, refusedLine(refusal));
-    return { status: EXIT.cannotRun, stdout: '', stderr: `ottla: ${refusedLine(refusal)}\n` };
+    return {
+      status: EXIT.cannotRun,
+      stdout: '',
+      stderr: `ottla: ${refusedLine(refusal)}. ${dockerAdvice(container.creation.Image)}\n`,
+    };
   }
 
   /** Resolves to the exit code, or to undefined if the container keeps running. */

@@ -1,5 +1,6 @@
 /** What the end of a run says about its containers. */
 import { printable } from '../../../base/index.ts';
+import { dockerAdvice } from '../../image/index.ts';
 import type { HostedContainer } from './container.ts';
 
 /** A server that runs for weeks forgets its oldest lines. */
@@ -44,6 +45,7 @@ export class Summary {
   /** Also for the end, because a test may ignore an exit code or a status. */
   refused({ creation }: HostedContainer, text: string): void {
     this.add(`Refused in ${creation.Image}: ${text}`);
+    this.add(dockerAdvice(creation.Image));
   }
 
   add(text: string, owner?: string): void {
