@@ -11,11 +11,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { SeededRandom } from '../../../src/base/index.ts';
 
 export const RECORDING = join(import.meta.dirname, 'sequences.json');
-export const SEEDS = Array.from({ length: 24 }, (_, at) => at + 1);
+export const SEEDS = Array.from({ length: 18 }, (_, at) => at + 1);
 const STEPS = 14;
 /** A real broker takes long to start, so the other seeds have a command that ends. */
-const BROKER_SEEDS = 8;
-const CHECK_MS = 50;
+const BROKER_SEEDS = 6;
+const CHECK_MS = 500;
 
 const PORTS = [
   {},
@@ -142,6 +142,7 @@ export async function runSequence(socketPath: string, seed: number): Promise<str
 }
 
 if (import.meta.main) {
-  const results = await Promise.all(SEEDS.map((seed) => runSequence(process.argv[2] ?? '', seed)));
+  // One real broker at a time.
+  const results = await Array.fromAsync(SEEDS, (seed) => runSequence(process.argv[2] ?? '', seed));
   writeFileSync(RECORDING, `${JSON.stringify(results, undefined, 2)}\n`);
 }

@@ -610,6 +610,29 @@ describe('the start tells of', () => {
     expect((await withImage('broker:2.1.0')).warnings).toEqual([expect.stringContaining('the tag 2.1.0')]);
   });
 
+  test('no unknown tag for an image that the user has named, and of no service for Docker', async () => {
+    const services = {
+      kafka: kafka({}, { image: 'corp/broker:7.4.0' }),
+      other: kafka({}, { image: 'apache/kafka:3.9.1', ports: ['9094:9092'] }),
+    };
+    const images = { 'corp/broker': 'confluentinc/cp-kafka', 'docker.io/apache/kafka:3.9.1': 'docker' };
+    expect(await read(services, { options: { images } })).toMatchObject({
+      clusters: [{ release: '3.4' }],
+      others: { names: ['other'] },
+      warnings: [],
+    });
+    await expect(read(services, { options: { images: { 'corp/broker': 'kafak' } } })).rejects.toThrow(
+      'corp/broker=kafak',
+    );
+  });
+
+  test('an empty entry in a list of listeners only for a release that refuses it', async () => {
+    const withImage = (image: string): Promise<Composition> =>
+      read({ kafka: kafka({ KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://localhost:9092,' }, { image }) });
+    expect(configsOf(await withImage('apache/kafka:4.1.1'))['advertised.listeners']).toBe('PLAINTEXT://localhost:9092');
+    await expect(withImage('apache/kafka:4.2.0')).rejects.toThrow("has '', which is not of the form");
+  });
+
   test('the registry that runs, and refuses an unknown compatibility level', async () => {
     const withLevel = (level: string): object => ({
       kafka: kafka(),

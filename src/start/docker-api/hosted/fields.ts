@@ -1,4 +1,4 @@
-/** What each field of `POST /containers/create` means here. fields.test.ts holds the table against the definition of the API. */
+/** What each field of `POST /containers/create` means here. The compat suite `containers` holds the table against the definition of the API. */
 import { dockerAdvice } from '../../image/index.ts';
 import type { Creation } from './creation.ts';
 import { DockerError } from './docker-error.ts';
