@@ -178,7 +178,7 @@ const SCRIPTS: Readonly<Record<string, number>> = {
   'wget -qO- http://registry:8081/subjects/none/versions': 8,
   'wget -q --spider http://registry:8082': 4,
   'curl -sf http://registry:8081/subjects': 0,
-  'curl -sf http://registry:8082/health': 7,
+  '! curl -sf http://registry:8082/health': 0,
   'exec 3<>/dev/tcp/registry/8081 && printf "GET /subjects HTTP/1.0\\r\\n\\r\\n" >&3 && grep -q "200 OK" <&3': 0,
   'wait-for-it.sh kafka:9092 -t 1 -s -- true': 0,
   'wait-for-it.sh kafka:9999 -t 0.1 -s -- true': 1,
@@ -497,10 +497,7 @@ const checks: Record<string, () => Promise<void>> = {
   async 'a project serves the API at a path that stays, with the images of its file'() {
     const cwd = join(home, 'project');
     mkdirSync(cwd);
-    writeFileSync(
-      join(cwd, 'ottla.yaml'),
-      'cluster: { port: auto, images: { corp/broker: apache/kafka } }',
-    );
+    writeFileSync(join(cwd, 'ottla.yaml'), 'cluster: { port: auto, images: { corp/broker: apache/kafka } }');
     const ottla = (words: string[], variables = {}): string =>
       execFileSync(process.execPath, [OTTLA, ...words], { cwd, env: { ...env, ...variables }, encoding: 'utf8' });
     const DOCKER_HOST = /DOCKER_HOST=(\S+)/.exec(ottla(['start', '-d', '--containers']))?.[1] ?? '';

@@ -106,8 +106,10 @@ export const isEntryPoint = (path: string): boolean => IMAGES.some(({ entryPoint
 export const imageOf = (name: string): Image =>
   IMAGES.find(({ names }) => names.test(partsOf(name).repository)) ?? OTHER;
 
+export type LineValues = Readonly<Record<string, string | number | readonly string[] | undefined>>;
+
 /** A line comes once for each value of a list, and not at all without its value. */
-export const filledLines = (lines: readonly string[], values: Readonly<Record<string, unknown>>): string[] =>
+export const filledLines = (lines: readonly string[], values: LineValues): string[] =>
   lines.flatMap((line) => {
     const [place, name = ''] = /\{(\w+)\}/.exec(line) ?? [];
     return place === undefined

@@ -12,5 +12,14 @@ export {
 } from './variables.ts';
 export { containerSettings, effectiveVariables, namedConfigs } from './container-settings.ts';
 export { ignoredVariables, isKnownImage, releaseOf, releaseText, type ContainerDescription } from './description.ts';
-export { filledLines, imageOf, isEntryPoint, partsOf, ZOOKEEPER_LINES, type Image, type Role } from './images.ts';
+export {
+  filledLines,
+  imageOf,
+  isEntryPoint,
+  partsOf,
+  ZOOKEEPER_LINES,
+  type Image,
+  type LineValues,
+  type Role,
+} from './images.ts';
 export { checkImages, countsAs, dockerAdvice, FOR_DOCKER } from './image-setting.ts';

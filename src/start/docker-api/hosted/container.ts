@@ -5,7 +5,7 @@ import type { InMemoryFs } from 'just-bash/browser';
 import { isLoopback, systemClock, systemRandom } from '../../../base/index.ts';
 import type { Address } from '../../../adapters/network/index.ts';
 import type { ContainerSpec, loadInterpreter, Mount } from '../../container/index.ts';
-import { filledLines, imageOf, type Image, type Role } from '../../image/index.ts';
+import { filledLines, imageOf, type Image, type LineValues, type Role } from '../../image/index.ts';
 import { ContainerLog } from './container-log.ts';
 import { specOf, type Creation } from './creation.ts';
 import { imageFiles } from './image-files.ts';
@@ -173,8 +173,7 @@ export class HostedContainer extends EventEmitter<Record<'changed' | 'idle' | 'e
     this.log.print(text, this.image.logStream);
   }
 
-  /** @param values see `filledLines` */
-  printStart(values: Readonly<Record<string, unknown>>, lines = this.image.startLines ?? []): void {
+  printStart(values: LineValues, lines = this.image.startLines ?? []): void {
     this.print(
       ['For tools that wait for the log of this image, Ottla prints:', ...filledLines(lines, values), ''].join('\n'),
     );
