@@ -362,7 +362,7 @@ const checks: Record<string, () => Promise<void>> = {
       encoding: 'utf8',
     });
     type Schema = { properties?: object; allOf?: Schema[] };
-    const path = join((JSON.parse(module) as { Dir: string }).Dir, 'docs/v1.51.yaml');
+    const path = join((JSON.parse(module) as { Dir: string }).Dir, 'docs', 'v1.51.yaml');
     const { definitions } = parse(readFileSync(path, 'utf8')) as { definitions: Record<string, Schema> };
     const namesOf = ({ properties = {}, allOf = [] }: Schema = {}): string[] => [
       ...Object.keys(properties),
