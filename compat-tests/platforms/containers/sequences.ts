@@ -126,6 +126,7 @@ export async function runSequence(socketPath: string, seed: number): Promise<str
     return [State.Status, State.ExitCode, ...open.sort()].join(', ');
   }
 
+  await call('DELETE', `${route}?force=1`);
   const mistake = pick(MISTAKES);
   const lines = [
     JSON.stringify(creation),

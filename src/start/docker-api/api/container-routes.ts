@@ -93,7 +93,8 @@ export class ContainerRoutes {
         lifecycle.setPaused(container, true);
         break;
       case 'POST unpause':
-        need(container.status === 'paused', 'is not paused');
+        // Docker has no status of its own for this.
+        if (container.status !== 'paused') throw new DockerError(500, `Container ${container.id} is not paused`);
         lifecycle.setPaused(container, false);
         break;
       case 'POST wait': {

@@ -4,6 +4,7 @@ import * as v from 'valibot';
 import { isoTime, systemClock } from '../../../base/index.ts';
 import { hasLabel, newId } from '../hosted/container.ts';
 import { DockerError } from '../hosted/docker-error.ts';
+import { signalOf } from '../hosted/signals.ts';
 import { API_VERSION, type Exchange } from './exchange.ts';
 import { GATEWAY, matchesName } from './inspection.ts';
 
@@ -118,6 +119,8 @@ export class WithoutEngine {
         return exchange.send(204);
       }
     }
+    // Docker checks the signal first.
+    if (line.endsWith('/kill')) signalOf(exchange.query.get('signal') || 'KILL');
     if (/^(containers|exec)$/.test(kind ?? '') && name !== 'prune')
       throw new DockerError(404, `No such container: ${name}`);
     throw new DockerError(501, `${line} needs Docker, and ${this.reason}`);
