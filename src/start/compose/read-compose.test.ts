@@ -363,6 +363,19 @@ describe('a broker', () => {
     expect(configsOf(await read({ panda }))['advertised.listeners']).toMatch(/^\w+:\/\/localhost:1234/);
   });
 
+  test('of Redpanda that advertises 0.0.0.0 sends its clients to their own machine', async () => {
+    const panda = {
+      image: 'redpandadata/redpanda',
+      command: 'redpanda start --advertise-kafka-addr 0.0.0.0:9092',
+      ports: ['9092:9092'],
+    };
+    const composition = await read({ panda });
+    expect([configsOf(composition)['advertised.listeners'], composition.warnings]).toEqual([
+      'PLAINTEXT://127.0.0.1:9092',
+      [],
+    ]);
+  });
+
   test('of Redpanda has its ports', async () => {
     const command =
       'redpanda start --kafka-addr in://0.0.0.0:9092,out://0.0.0.0:19092 --advertise-kafka-addr=in://panda:9092,out://localhost:19092';

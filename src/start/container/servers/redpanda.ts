@@ -83,8 +83,9 @@ export function readRedpanda(service: ContainerSpec): Redpanda {
       .join();
   const listeners = addresses('kafka-addr');
   environment['KAFKA_LISTENERS'] = listeners;
+  // Redpanda advertises 0.0.0.0 as it is, at which a client reaches its own machine.
   environment['KAFKA_ADVERTISED_LISTENERS'] = given.has('advertise-kafka-addr')
-    ? addresses('advertise-kafka-addr')
+    ? addresses('advertise-kafka-addr').replaceAll('//0.0.0.0:', '//127.0.0.1:')
     : listeners.replace(/\/\/[^,]*:/g, '//127.0.0.1:');
   const names = splitList(listeners).map((each) => each.replace(/:.*/, ''));
   const registryPorts = portsIn(addresses('schema-registry-addr'));

@@ -19,6 +19,7 @@ import {
   type ContainerSpec,
   type Notes,
   type PlannedCluster,
+  type PublishedPort,
 } from '../../container/index.ts';
 import { refuse, releaseText } from '../../image/index.ts';
 import { completeOptions, readContainerPlan, startProxy, withCellOfRun, type TestKit } from '../../launch/index.ts';
@@ -124,9 +125,15 @@ export class Brokers {
     service: ContainerSpec,
     queued: readonly (readonly string[])[],
   ): Promise<void> {
-    // The image's own port is often that of the inner listener, whose address is not meant for the host.
     const named = service.ports.filter(({ target }) => container.namesPort(target));
-    const node = this.read(container.role === 'kafka' && named.length > 0 ? { ...service, ports: named } : service);
+    const withAll = this.read(service);
+    // Beside a listener for the host, the image's own port is that of the inner listener.
+    const isInner = (each: PublishedPort): boolean => withAll.innerPorts.includes(each.target) && !named.includes(each);
+    const hasOuter = named.some(({ target }) => withAll.listeners.some((each) => each.target === target));
+    const node =
+      hasOuter && service.ports.some(isInner)
+        ? this.read({ ...service, ports: service.ports.filter((each) => !isInner(each)) })
+        : withAll;
     const { given } = node;
     this.#checkVolume(container, given);
     const cluster = this.#join(container, node);
@@ -265,6 +272,8 @@ export class Brokers {
     for (const { name, target } of listeners) container.openPorts.set(target, broker.openPorts.get(name));
     for (const { target, port } of container.service.ports)
       if (port === registryPort || port === proxyPort) container.openPorts.set(target, port);
+    for (const target of registryPort === undefined ? [] : (redpanda?.registryPorts ?? []))
+      container.openPorts.set(target, registryPort);
     container.labels[CONTROL_LABEL] = `http://127.0.0.1:${running.controlPort}`;
   }
 }
