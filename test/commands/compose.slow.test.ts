@@ -250,11 +250,11 @@ test('a folder with the data of a file does not start as an empty broker in sile
 
 test('a signal ends an init script at its next call', async () => {
   const [port] = await freePorts(1);
-  const command = 'for i in $$(seq 9000); do kafka-topics --bootstrap-server kafka:9092 --create --topic t$$i; done';
+  const command = 'for i in $$(seq 2000); do kafka-topics --bootstrap-server kafka:9092 --create --topic t$$i; done';
   const services = { kafka: single(port, 'a:1:1'), init: { image: 'apache/kafka', command: ['bash', '-c', command] } };
   writeFileSync(file, JSON.stringify({ services }));
   const run = ottla(['start', '--compose', file, '--no-console', '--memory']);
   await printed(run, /Topic:t2\b/);
   await stopped(run);
-  expect(run.output()).not.toContain('Topic:t9000');
+  expect(run.output()).not.toContain('Topic:t2000');
 });
