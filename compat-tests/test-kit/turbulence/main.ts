@@ -117,8 +117,11 @@ async function runSeed(seed: number, subjects: readonly Subject[]): Promise<void
       if (failure?.isOfResult === false && subject.hasMistake && seed > 0)
         console.log(`${name} is not counted: ${failure.text}`);
       else if (failure !== undefined) subject.failures.set(seed, failure.text);
-      else if (finding !== undefined && !subject.hasMistake)
+      else if (finding !== undefined && !subject.hasMistake) {
         subject.failures.set(seed, `${finding.kind}: ${finding.message}`);
+        console.log(JSON.stringify(finding));
+        printLastRequests(kafka, name);
+      }
       if (finding !== undefined && subject.hasMistake) console.log(`${name} has the finding ${finding.kind}`);
       if (seed > 0) subject.seedsRun++;
     }
