@@ -118,13 +118,16 @@ async function prepare(servers: string): Promise<() => Promise<void>> {
 
 /** Undefined if the screen and the findings are right. */
 function mistakeIn(cell: Cell, clients: readonly ClientReport[], findings: readonly Finding[]): string | undefined {
-  const { name, cause, role, client, denied, isMisspelt, isLost = false } = cell;
+  const { name, cause, role, client, denied, isMisspelt, isLost = false, members = 1 } = cell;
   const lines = clients
     .filter(({ principal }) => principal === `User:${name}`)
     .flatMap((each) => factLines(each, Date.now()).map((line) => line.join(' ').replaceAll(name, 'NAME')));
   const causes = lines.filter((line) => /^(refused|waits)/.test(line));
   const works = lines.some((line) => (role === 'produce' ? /^writes NAME \(1 record/ : /^reads NAME$/).test(line));
-  const isOfOtherKind = (line: string): boolean => line.startsWith('waits') && cause?.test(line) !== true;
+  // The first of two members can read and commit all records before the second gets its partition.
+  const mayHaveTakenOver = (line: string): boolean => members > 1 && line.includes('has already read everything');
+  const isOfOtherKind = (line: string): boolean =>
+    line.startsWith('waits') && cause?.test(line) !== true && !mayHaveTakenOver(line);
   if (
     cause === undefined
       ? !works || causes.length > 0
