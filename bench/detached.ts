@@ -11,7 +11,14 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs, promisify } from 'node:util';
 import { encodeRequestFrame, type Input, type Message } from '../src/wire/index.ts';
-import { ApiVersions, DeleteTopics, Metadata, OffsetCommit, Produce } from '../src/wire/messages/index.ts';
+import {
+  ApiVersions,
+  DeleteTopics,
+  FindCoordinator,
+  Metadata,
+  OffsetCommit,
+  Produce,
+} from '../src/wire/messages/index.ts';
 import { buildBatch } from '../src/wire/records/index.ts';
 import { Connection } from './load/connection.ts';
 import { consume } from './load/consume.ts';
@@ -60,6 +67,8 @@ async function start(...flags: string[]): Promise<Started> {
   const { pid, bootstrapServers } = JSON.parse(ottla('status', '--json')) as { pid: number; bootstrapServers: string };
   const started = { host: '127.0.0.1', port: Number(bootstrapServers.split(':')[1]), brokerPid: pid, where };
   await createTopic(started, 'orders', 3);
+  // This creates the topic of the offsets, without which each commit is refused.
+  await send(started, 2, (key) => frameOf(FindCoordinator.request, 2, key, { key }));
   return started;
 }
 
@@ -145,14 +154,14 @@ const WORKLOADS: Readonly<Record<string, (broker: Started) => Promise<number>>> 
   'fetch single records': (broker) =>
     consume({ ...broker, ...LOAD, topic: 'orders', maxBytes: 2 ** 24, partitionMaxBytes: 100 }).then(perRequest),
   commits: (broker) =>
-    send(broker, 10_000, (groupId, committedOffset) =>
+    send(broker, 30_000, (groupId, committedOffset) =>
       frameOf(OffsetCommit.request, 8, groupId, {
         groupId,
         memberId: '',
         topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, committedOffset, committedMetadata: null }] }],
       }),
     ),
-  'short connections': (broker) => connect(broker, 2_000, () => 'rdkafka', -1),
+  'short connections': (broker) => connect(broker, 5_000, () => 'rdkafka', -1),
 };
 
 async function liveMebibytes({ brokerPid, where: { cwd } }: Started): Promise<number> {
