@@ -143,6 +143,12 @@ test("a cell fails if only Ottla's own commands have connected", async () => {
   expect([code, output]).toEqual([1, expect.stringContaining("except Ottla's own commands")]);
 });
 
+test("a cell passes if Ottla's own command has written a record", async () => {
+  const words = JSON.stringify([COMMAND, 'produce', 'orders']);
+  const suite = `require('node:child_process').execFileSync(process.execPath, ${words}, { input: 'tea' })`;
+  expect((await run('--topics orders --matrix as=3.9', suite)).code).toBe(0);
+});
+
 test('a cell fails if no client has connected, and Go gets no cache of test results', async () => {
   const { code, output } = await run('--matrix as=3.9', 'console.log(env.GOFLAGS)');
   expect([code, output]).toEqual([

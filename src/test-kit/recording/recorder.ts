@@ -9,7 +9,7 @@ import {
   WireError,
   type Chunk,
 } from '../../wire/index.ts';
-import { apis, ApiVersions } from '../../wire/messages/index.ts';
+import { apis, ApiVersions, Fetch, Produce } from '../../wire/messages/index.ts';
 import type { RecordedRequest } from '../api/index.ts';
 import { Exchange } from '../../observing/index.ts';
 import { hiddenAnswer, hiddenRequest, mayHaveSecrets } from './secrets.ts';
@@ -33,6 +33,12 @@ export interface RecordedFrames {
   readonly hasHiddenSecrets?: true;
 }
 
+/** A client names its software in its first request, which is ApiVersions. */
+const isOfApplication = (apiKey: number, software: string): boolean =>
+  software.startsWith('ottla')
+    ? apiKey === Produce.request.apiKey || apiKey === Fetch.request.apiKey
+    : apiKey !== ApiVersions.request.apiKey;
+
 /** Keeps the last requests of clients and their answers. */
 export class Recorder {
   readonly #clock: Pick<Clock, 'now'>;
@@ -41,7 +47,7 @@ export class Recorder {
   #bytes = 0;
   /** Whether any request has arrived, also before a `clear`. */
   hasRecorded = false;
-  /** The same, without the requests of Ottla's own commands. */
+  /** The same, without Ottla's own commands that neither write nor read records. */
   hasRecordedApplication = false;
 
   constructor(clock: Pick<Clock, 'now'>) {
@@ -81,10 +87,7 @@ export class Recorder {
       this.#connections.set(recorded, connection);
       this.#keep(recorded);
       const begun = next(frame, connection, run);
-      // A client names its software in its first request, which is ApiVersions.
-      this.hasRecordedApplication ||=
-        !connection.clientSoftware.name.startsWith('ottla') &&
-        apiKeyOf(recorded.request) !== ApiVersions.request.apiKey;
+      this.hasRecordedApplication ||= isOfApplication(apiKeyOf(recorded.request), connection.clientSoftware.name);
       const answered = (chunks: readonly Chunk[]): readonly Chunk[] => {
         recorded.tookMs = systemClock.elapsed() - beganMs;
         const bytes = chunks.reduce((sum, { length }) => sum + length, 0);

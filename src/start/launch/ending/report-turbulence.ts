@@ -19,7 +19,11 @@ export function reportTurbulence(
   const hasHadClients = ofTests.length > 0 || running.hasHadClients?.();
   // A cache of test results, or a wrong address, would otherwise make each cell pass.
   const isUntested = cell !== undefined && ofTests.length === 0 && running.hasHadApplications?.() === false;
-  if (isUntested) addNote(cell, `no Kafka client has connected${hasHadClients ? ", except Ottla's own commands" : ''}`);
+  if (isUntested)
+    addNote(
+      cell,
+      `no Kafka client has connected${hasHadClients ? ", except Ottla's own commands, which have not written or read a record" : ''}`,
+    );
   for (const rule of unusedFaults?.() ?? [])
     printError(new Error(`warning: this rule of --faults has changed no request, and so has tested nothing: ${rule}`));
   const done = describeTurbulence?.();

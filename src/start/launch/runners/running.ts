@@ -62,7 +62,7 @@ export interface RunningBrokers extends Pick<Stoppable, 'close'> {
   /** The rules of `--faults` that have changed nothing. */
   readonly unusedFaults?: () => readonly string[];
   readonly hasHadClients?: () => boolean;
-  /** Whether a client was none of Ottla's own commands. */
+  /** The same, without Ottla's own commands that neither write nor read records. */
   readonly hasHadApplications?: () => boolean;
   readonly compose?: ComposeReport;
   readonly diagnosis?: Diagnosis | undefined;
