@@ -16,9 +16,11 @@ function declarationsOf(fileName) {
   return outputText;
 }
 
-/** The place of a source below the package's folder `testing`. Of other modules, only the folder `api` is published. */
+/** The place of a source below the package's folder `testing`. Of other modules, only `contents-format` and a folder `api` are published. */
 const publishedName = (name) =>
-  /^test-kit\/(.*)/.exec(name)?.[1] ?? /([\w-]+)\/api(\/.*)/.exec(name)?.slice(1).join('');
+  /^test-kit\/(.*)/.exec(name)?.[1] ??
+  /^contents-format\/.*/.exec(name)?.[0] ??
+  /([\w-]+)\/api(\/.*)/.exec(name)?.slice(1).join('');
 
 /** Declares the kit's `index.ts` and what its declarations import, for both kinds of modules. */
 export function writeDeclarations(source, target) {

@@ -1,5 +1,5 @@
 /** Folders of src that only group modules. */
-const GROUPS = ['adapters', 'front-ends', 'operations', 'remote', 'schemas', 'security', 'start'];
+const GROUPS = ['adapters', 'containers', 'front-ends', 'operations', 'remote', 'schemas', 'security'];
 
 /** The module of a file, by its path relative to src. It is empty for a file outside of all modules. */
 export function moduleOf(path: string): string {

@@ -44,7 +44,7 @@ const isPublic = (node: ts.Node): node is Declaration =>
 const declarations = [
   'index.ts',
   'records/matchers.ts',
-  ...['api', '../operations/target/api', '../observing/api'].flatMap((folder) =>
+  ...['api', '../contents-format', '../observing/api'].flatMap((folder) =>
     readdirSync(kit + folder)
       .sort()
       .map((name) => `${folder}/${name}`),

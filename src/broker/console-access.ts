@@ -1,7 +1,7 @@
 import type { Clock } from '../base/index.ts';
 import { describeGroupChange, type GroupEvent } from '../groups/index.ts';
 import type { Cluster, MetadataImage } from '../metadata/index.ts';
-import type { WatchedClients } from '../operations/admin/index.ts';
+import type { WatchedClients } from '../admin/index.ts';
 import type { Replicas } from '../replication/index.ts';
 import {
   ClientWatch,

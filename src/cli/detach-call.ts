@@ -1,7 +1,7 @@
 /** The process that the user has called with `--detach`. It reads no other flag, so that the broker begins as early as possible. */
 import { dirname } from 'node:path';
 import { messageOf, PrivateFolder, startInBackground } from '../base/index.ts';
-import { DETACHED_VARIABLE, projectAt, projectFileOf } from '../start/project/index.ts';
+import { DETACHED_VARIABLE, projectAt, projectFileOf } from '../project/index.ts';
 
 /** Whether this process is to start another. */
 export function isDetaching(): boolean {

@@ -1,6 +1,6 @@
 import { forEachInSlices, nextTurn, type Clock } from '../base/index.ts';
 import type { BrokerAccess } from '../client/index.ts';
-import type { MemberClient } from '../operations/admin/index.ts';
+import type { MemberClient } from '../admin/index.ts';
 import type { ShardSet } from '../coordinator/index.ts';
 import type { GroupApi, GroupApis, GroupReply, GroupRequest, RequestContext } from '../groups/index.ts';
 import type { Replicas } from '../replication/index.ts';

@@ -1,6 +1,6 @@
 /** Asks other brokers. */
 import { within, type Clock } from '../base/index.ts';
-import { beginnings, measureLag, type MemberClient } from '../operations/admin/index.ts';
+import { beginnings, measureLag, type MemberClient } from '../admin/index.ts';
 import {
   brokerTransport,
   Client,

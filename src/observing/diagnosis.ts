@@ -2,7 +2,7 @@
 import { systemClock } from '../base/index.ts';
 import type { Broker, NodeSettings } from '../broker/index.ts';
 import { ClientWatch, MemoryBudget, WATCH_BYTES, type ConnectionContext } from '../server/index.ts';
-import type { BrokerDiagnosis } from '../start/launch/index.ts';
+import type { BrokerDiagnosis } from '../launch/index.ts';
 import { apiKeyOf } from '../wire/index.ts';
 import { apis, ApiVersions, Produce } from '../wire/messages/index.ts';
 import { Observation } from './findings/observation.ts';

@@ -1,6 +1,6 @@
 /** Runs a broker inside a test process: in memory, on a free port. */
 import { parseAddress } from '../base/index.ts';
-import { surroundingRun } from '../start/launch/index.ts';
+import { surroundingRun } from '../launch/index.ts';
 import type {
   AttachedBroker,
   AttachOptions,

@@ -17,7 +17,7 @@ import {
   RecordCounter,
   type Change,
   type GroupLag,
-} from '../../src/operations/admin/index.ts';
+} from '../../src/admin/index.ts';
 import { fc } from '../support/fast-check.ts';
 import { until } from '../support/until.ts';
 import { numbers, type Check, type Stage } from './stage.ts';

@@ -29,7 +29,7 @@ import {
   Producer,
   type Outcome,
 } from '../../src/client/index.ts';
-import { groupLags, groupToReset, planOffsetReset, type ResetStrategy } from '../../src/operations/admin/index.ts';
+import { groupLags, groupToReset, planOffsetReset, type ResetStrategy } from '../../src/admin/index.ts';
 import { AclOperation, AclPattern, AclPermission, AclResource } from '../../src/metadata/index.ts';
 import { ErrorCode, errorName } from '../../src/wire/index.ts';
 import { eventually, numbers, sortedValues, type Check } from './stage.ts';

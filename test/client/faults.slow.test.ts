@@ -11,7 +11,7 @@ import {
   partitionsOf,
   Producer,
 } from '../../src/client/index.ts';
-import { groupLags } from '../../src/operations/admin/index.ts';
+import { groupLags } from '../../src/admin/index.ts';
 import { connectTcp } from '../../src/adapters/network/index.ts';
 import { startCluster, type TestBroker } from '../../src/test-kit/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';

@@ -4,14 +4,7 @@ import kafkajs from 'kafkajs';
 import { connectTcp } from '../../src/adapters/network/index.ts';
 import { systemClock } from '../../src/base/index.ts';
 import { Client, networkTransport, parseBootstrapServers, Producer, Transactions } from '../../src/client/index.ts';
-import {
-  diagnoseLag,
-  groupLags,
-  judgeGroups,
-  LagWatch,
-  RecordCounter,
-  type GroupLag,
-} from '../../src/operations/admin/index.ts';
+import { diagnoseLag, groupLags, judgeGroups, LagWatch, RecordCounter, type GroupLag } from '../../src/admin/index.ts';
 import type { TestBrokerOptions } from '../../src/test-kit/index.ts';
 import { broker } from '../support/broker.ts';
 import { commandsFor } from '../support/client-command.ts';

@@ -10,7 +10,7 @@ import {
   Producer,
   Transactions,
 } from '../../src/client/index.ts';
-import { diagnoseLag, emptyTopic, groupLags, LagWatch, type GroupLag } from '../../src/operations/admin/index.ts';
+import { diagnoseLag, emptyTopic, groupLags, LagWatch, type GroupLag } from '../../src/admin/index.ts';
 import { connectTcp } from '../../src/adapters/network/index.ts';
 import { broker } from '../support/broker.ts';
 import { commandsFor } from '../support/client-command.ts';

@@ -10,7 +10,7 @@ import {
   Producer,
   type ConsumedRecord,
 } from '../../src/client/index.ts';
-import { groupLags } from '../../src/operations/admin/index.ts';
+import { groupLags } from '../../src/admin/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { EndTxn, InitProducerId, Produce } from '../../src/wire/messages/index.ts';
 import { buildBatch, COMPRESSION_TYPES } from '../../src/wire/records/index.ts';

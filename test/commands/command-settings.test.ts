@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import type { StartOptions } from '../../src/start/settings/index.ts';
-import { readStartSettings } from '../../src/start/settings/start-settings.ts';
+import type { StartOptions } from '../../src/settings/index.ts';
+import { readStartSettings } from '../../src/settings/start-settings.ts';
 
 const settings = (options: Partial<StartOptions & { mode: 'server' }>, environment: Record<string, string> = {}) =>
   readStartSettings({ mode: 'server', metrics: true, schemaRegistry: true, ...options }, environment);

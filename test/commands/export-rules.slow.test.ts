@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeEach, expect, test } from '@jest/globals';
 import { Kafka, logLevel, type SASLOptions } from 'kafkajs';
 import { exportCommand } from '../../src/cli/contents/export-command.ts';
-import type { ClusterSettings } from '../../src/operations/target/index.ts';
+import type { ClusterSettings } from '../../src/contents-format/index.ts';
 import { RELEASES } from '../../src/server/index.ts';
 import { startBroker, startCluster, type KafkaRelease, type TestBroker } from '../../src/test-kit/index.ts';
 import { apply } from '../support/apply.ts';

@@ -13,7 +13,7 @@ import { Client } from '../../src/client/index.ts';
 import { networkTransport } from '../../src/client/transport.ts';
 import { aclsOf } from '../../src/operations/contents/files/acls.ts';
 import { driftOf, exportCluster, readEarlierFile } from '../../src/operations/contents/index.ts';
-import type { Contents } from '../../src/operations/target/index.ts';
+import type { Contents } from '../../src/contents-format/index.ts';
 import { RegistryClient } from '../../src/schemas/serde/index.ts';
 import { signUrl } from '../../src/security/authentication/sasl/aws-signature.ts';
 import { startBroker, type TestBroker } from '../../src/test-kit/index.ts';

@@ -21,7 +21,7 @@ import { parseEnv } from 'node:util';
 import { runInNewContext } from 'node:vm';
 import { describe, expect, test } from '@jest/globals';
 import { GIT_IGNORE, probePort } from '../../src/base/index.ts';
-import { allProjects, type Project } from '../../src/start/project/index.ts';
+import { allProjects, type Project } from '../../src/project/index.ts';
 import { attachBroker, startBroker } from '../../src/test-kit/index.ts';
 import { COMMAND, ottla, printed, SHELL } from '../support/command.ts';
 import { Clients, disconnectAll } from '../support/kafkajs-clients.ts';

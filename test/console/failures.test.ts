@@ -1,7 +1,7 @@
 /** The console while the cluster changes or has a failure. */
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { Kafka, logLevel } from 'kafkajs';
-import { SENT_BACK_TOPIC } from '../../src/operations/admin/index.ts';
+import { SENT_BACK_TOPIC } from '../../src/admin/index.ts';
 import { startCluster, type ClusterBroker, type TestCluster } from '../../src/test-kit/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { CreateTopics, ElectLeaders } from '../../src/wire/messages/index.ts';

@@ -1,12 +1,17 @@
 /** The variables of the images of Apache Kafka, Confluent, Bitnami and wurstmeister. compat-tests/platforms/image runs them in containers. */
 import { hostname } from 'node:os';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
-import { withNamedFolder } from '../../src/start/image/default-folder.ts';
-import { ImageStart } from '../../src/start/image/image-start.ts';
-import { topicsToCreate } from '../../src/start/image/topics-variable.ts';
-import { resolveVariables, variableNotes, type Container, type Variables } from '../../src/start/image/variables.ts';
-import type { StartOptions } from '../../src/start/settings/index.ts';
-import type { StartSettings } from '../../src/start/settings/start-settings.ts';
+import { withNamedFolder } from '../../src/containers/image/default-folder.ts';
+import { ImageStart } from '../../src/containers/image/image-start.ts';
+import { topicsToCreate } from '../../src/containers/image/topics-variable.ts';
+import {
+  resolveVariables,
+  variableNotes,
+  type Container,
+  type Variables,
+} from '../../src/containers/image/variables.ts';
+import type { StartOptions } from '../../src/settings/index.ts';
+import type { StartSettings } from '../../src/settings/start-settings.ts';
 import { readPropertiesFile } from '../../src/config/index.ts';
 import { diskFileSystem, MemoryFileSystem } from '../../src/base/index.ts';
 import { endAll, ottla, printed, ready } from '../support/command.ts';

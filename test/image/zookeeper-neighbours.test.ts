@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import type { AddressInfo, Server } from 'node:net';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { SimulatedClock } from '../../src/base/index.ts';
-import { findNeighbours, type Neighbour } from '../../src/start/image/zookeeper-neighbours.ts';
+import { findNeighbours, type Neighbour } from '../../src/containers/image/zookeeper-neighbours.ts';
 import type { Connect } from '../../src/adapters/network/index.ts';
 import { endAll, ottla } from '../support/command.ts';
 import { fc } from '../support/fast-check.ts';

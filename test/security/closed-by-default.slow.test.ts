@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { Kafka } from 'kafkajs';
 import type { TestSecurity } from '../../src/test-kit/index.ts';
-import { readStartSettings } from '../../src/start/settings/start-settings.ts';
+import { readStartSettings } from '../../src/settings/start-settings.ts';
 import { broker } from '../support/broker.ts';
 import { runCommand } from '../support/client-command.ts';
 import { endAll, ottla, printed, ready } from '../support/command.ts';

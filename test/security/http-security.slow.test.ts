@@ -11,7 +11,7 @@ import {
   ResourcePatternTypes,
 } from 'kafkajs';
 import type { Logger } from '../../src/base/index.ts';
-import { readStartSettings } from '../../src/start/settings/start-settings.ts';
+import { readStartSettings } from '../../src/settings/start-settings.ts';
 import type { TestBroker } from '../../src/test-kit/index.ts';
 import { broker } from '../support/broker.ts';
 

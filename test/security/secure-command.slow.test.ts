@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Kafka, logLevel, type KafkaConfig } from 'kafkajs';
 import { silentLogger } from '../../src/base/index.ts';
-import { readClusterConfigs } from '../../src/start/launch/plan/cluster-configs.ts';
+import { readClusterConfigs } from '../../src/launch/plan/cluster-configs.ts';
 import { ConfigResourceType } from '../../src/metadata/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { DescribeConfigs } from '../../src/wire/messages/index.ts';

@@ -5,7 +5,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { readSecureFolder } from '../../src/start/launch/plan/secure-folder.ts';
+import { readSecureFolder } from '../../src/launch/plan/secure-folder.ts';
 import { broker } from '../support/broker.ts';
 
 let folder: string;

@@ -5,7 +5,7 @@ import { inspect } from 'node:util';
 import { expect, test } from '@jest/globals';
 import { Kafka, logLevel, type SASLOptions } from 'kafkajs';
 import { Secret } from '../../src/base/index.ts';
-import { withHiddenArguments, withHiddenSecrets } from '../../src/start/settings/index.ts';
+import { withHiddenArguments, withHiddenSecrets } from '../../src/settings/index.ts';
 import { TestProject } from '../support/project.ts';
 
 type Variables = Record<string, string>;

@@ -6,7 +6,7 @@ import { describe, expect, test } from '@jest/globals';
 import { Kafka, logLevel, type KafkaConfig } from 'kafkajs';
 import { brokerConfigs, readPropertiesFile } from '../../src/config/index.ts';
 import { readAllContents } from '../../src/operations/contents/index.ts';
-import { CLUSTER_FLAGS, resolveStart } from '../../src/start/settings/index.ts';
+import { CLUSTER_FLAGS, resolveStart } from '../../src/settings/index.ts';
 import { COMMAND } from '../support/command.ts';
 import { filesBelow } from '../support/file-tree.ts';
 import { TestProject } from '../support/project.ts';

@@ -11,7 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs, promisify } from 'node:util';
 import kafkajs from 'kafkajs';
 import type { Finding } from '../../../src/observing/index.ts';
-import { factLines, type ClientReport } from '../../../src/operations/admin/index.ts';
+import { factLines, type ClientReport } from '../../../src/admin/index.ts';
 import { repository } from '../../support/brokers.ts';
 import { javaCommand, Program, type Command } from '../../support/program.ts';
 import { Tally } from '../../support/tally.ts';

@@ -21,7 +21,7 @@ import { text } from 'node:stream/consumers';
 import { parseArgs } from 'node:util';
 import { packTar } from 'modern-tar';
 import { parse } from 'yaml';
-import { FIELDS } from '../../../src/start/docker-api/hosted/fields.ts';
+import { FIELDS } from '../../../src/docker-api/hosted/fields.ts';
 import { fc } from '../../../test/support/fast-check.ts';
 import { until } from '../../../test/support/until.ts';
 import { repository } from '../../support/brokers.ts';

@@ -1,7 +1,7 @@
 /** The tasks that need three brokers. */
 import assert from 'node:assert/strict';
 import { allSucceeded, alterConfigs, createTopics, deleteTopics, Producer } from '../../../src/client/index.ts';
-import { leftThrottle } from '../../../src/operations/admin/index.ts';
+import { leftThrottle } from '../../../src/admin/index.ts';
 import { until } from '../../../test/support/until.ts';
 import { post } from './served.ts';
 import type { Task } from './tasks.ts';

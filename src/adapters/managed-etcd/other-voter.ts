@@ -1,6 +1,5 @@
 import type { Clock } from '../../base/index.ts';
-import type { Voter } from '../../config/index.ts';
-import { formatAddress } from '../http/index.ts';
+import { formatAddress, type HttpAddress } from '../http/index.ts';
 import { NodeClient, NodeUnavailableError, type Connect } from '../network/index.ts';
 import { ErrorCode, errorName, ManageEtcd, type Infer } from '../../wire/index.ts';
 import { CHANGE_TIMEOUT_MS } from './etcd-cluster.ts';
@@ -14,6 +13,10 @@ export type Description = Infer<typeof ManageEtcd.response>;
 export type Finding =
   | { readonly description: Description; readonly obstacle?: undefined }
   | { readonly description?: undefined; readonly obstacle: string; readonly runsWithoutEtcd?: boolean };
+
+interface Voter extends HttpAddress {
+  readonly id: number;
+}
 
 export interface VoterOptions {
   readonly nodeId: number;

@@ -1,5 +1,5 @@
 import { Command, Option } from 'commander';
-import { aclWarnings } from '../../operations/admin/index.ts';
+import { aclWarnings } from '../../admin/index.ts';
 import { compareNames, createAcls, deleteAcls, describeAcls, type AclFilter } from '../../client/index.ts';
 import { ACL_WILDCARD, AclOperation, AclPattern, AclPermission, AclResource, type Acl } from '../../metadata/index.ts';
 import type { Row } from '../output/table.ts';

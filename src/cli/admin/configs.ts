@@ -6,7 +6,7 @@ import {
   type ConfigChange,
   type ConfigResource,
 } from '../../client/index.ts';
-import { planConfigChange } from '../../operations/admin/index.ts';
+import { planConfigChange } from '../../admin/index.ts';
 import { configSource } from '../../config/index.ts';
 import { defaultCommand, EXIT_PREVIEWED, PREVIEW, type Define } from '../session/action.ts';
 import { assignment, repeated, UsageError, wholeNumber, type Assignment } from '../session/arguments.ts';

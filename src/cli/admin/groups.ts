@@ -18,7 +18,7 @@ import {
   type GroupLag,
   type ResetStrategy,
   type TotalLag,
-} from '../../operations/admin/index.ts';
+} from '../../admin/index.ts';
 import { counted } from '../output/text.ts';
 import { defaultCommand, PREVIEW, type Define } from '../session/action.ts';
 import { duration, listOf, pointInTime, repeated, UsageError, wholeNumber } from '../session/arguments.ts';

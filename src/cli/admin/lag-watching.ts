@@ -12,7 +12,7 @@ import {
   type GroupLag,
   type LagDiagnosis,
   type Verdict,
-} from '../../operations/admin/index.ts';
+} from '../../admin/index.ts';
 import { allSucceeded, asValue, canBeHidden } from '../../client/index.ts';
 import type { Session } from '../session/session.ts';
 

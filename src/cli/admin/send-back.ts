@@ -8,7 +8,7 @@ import {
   readRanges,
   type TopicDescription,
 } from '../../client/index.ts';
-import { NO_ORIGIN, SAME_ORIGINAL, sendBack } from '../../operations/admin/index.ts';
+import { NO_ORIGIN, SAME_ORIGINAL, sendBack } from '../../admin/index.ts';
 import { parseFilter, Schemas, selection, statesOf, undecidedNote } from '../../schemas/readable-records/index.ts';
 import { counted } from '../output/text.ts';
 import { asFlag } from '../records/filtering.ts';

@@ -1,7 +1,7 @@
 /** `ottla groups skip` */
 import { Option, type Command } from 'commander';
 import { partitionName } from '../../client/index.ts';
-import { planSkip, type SkipPreview } from '../../operations/admin/index.ts';
+import { planSkip, type SkipPreview } from '../../admin/index.ts';
 import { contentOf, Schemas, selection } from '../../schemas/readable-records/index.ts';
 import type { Define } from '../session/action.ts';
 import { wholeNumber } from '../session/arguments.ts';

@@ -7,7 +7,7 @@ import {
   type Client,
   type TopicDescription,
 } from '../../client/index.ts';
-import { storedRecords, storedText, storedTotal, type RecordCount } from '../../operations/admin/index.ts';
+import { storedRecords, storedText, storedTotal, type RecordCount } from '../../admin/index.ts';
 import { statesOf } from '../../schemas/readable-records/index.ts';
 import { compileJavaPattern, type JavaPattern } from '../../adapters/regex/index.ts';
 import { counted } from '../output/text.ts';

@@ -22,7 +22,7 @@ import {
   storedRecords,
   storedText,
   storedTotal,
-} from '../../operations/admin/index.ts';
+} from '../../admin/index.ts';
 import { configSource } from '../../config/index.ts';
 import type { JavaPattern } from '../../adapters/regex/index.ts';
 import { ErrorCode } from '../../wire/index.ts';

@@ -7,7 +7,7 @@ import {
   partitionsOf,
   type TransactionDescription,
 } from '../../client/index.ts';
-import { planAbort } from '../../operations/admin/index.ts';
+import { planAbort } from '../../admin/index.ts';
 import type { Row } from '../output/table.ts';
 import { defaultCommand, PREVIEW, type Define } from '../session/action.ts';
 import type { Session } from '../session/session.ts';

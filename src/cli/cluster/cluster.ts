@@ -9,7 +9,7 @@ import {
   reassign,
   unregisterBroker,
 } from '../../client/index.ts';
-import { checkReplicasKnown, leftThrottle, readLayout } from '../../operations/admin/index.ts';
+import { checkReplicasKnown, leftThrottle, readLayout } from '../../admin/index.ts';
 import { errorName } from '../../wire/index.ts';
 import { counted } from '../output/text.ts';
 import { defaultCommand, type Define } from '../session/action.ts';

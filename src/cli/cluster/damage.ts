@@ -1,5 +1,5 @@
 import { canBeHidden, partitionName } from '../../client/index.ts';
-import { examineDamage, type DamagedPartition } from '../../operations/admin/index.ts';
+import { examineDamage, type DamagedPartition } from '../../admin/index.ts';
 import { lossMarkIn } from '../../storage/index.ts';
 import { bytesText } from '../output/text.ts';
 import { PREVIEW } from '../session/action.ts';

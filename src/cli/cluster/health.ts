@@ -1,5 +1,5 @@
 import { asValue, canBeHidden, isKafkaError } from '../../client/index.ts';
-import { examineHealth, type Health } from '../../operations/admin/index.ts';
+import { examineHealth, type Health } from '../../admin/index.ts';
 import { isRetriable } from '../../wire/index.ts';
 import { bytesText, counted } from '../output/text.ts';
 import type { Session } from '../session/session.ts';

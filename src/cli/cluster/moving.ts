@@ -7,7 +7,7 @@ import {
   retiredVotersNote,
   type MoveGoal,
   type SizedMove,
-} from '../../operations/admin/index.ts';
+} from '../../admin/index.ts';
 import { bytesText, counted } from '../output/text.ts';
 import { PREVIEW } from '../session/action.ts';
 import { wholeNumber } from '../session/arguments.ts';

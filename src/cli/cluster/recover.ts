@@ -1,5 +1,5 @@
 import { canBeHidden } from '../../client/index.ts';
-import { executeRecovery, planRecovery } from '../../operations/admin/index.ts';
+import { executeRecovery, planRecovery } from '../../admin/index.ts';
 import { counted } from '../output/text.ts';
 import { PREVIEW } from '../session/action.ts';
 import type { Session } from '../session/session.ts';

@@ -11,7 +11,7 @@ import {
   type Difference,
 } from '../../operations/contents/index.ts';
 import { basename } from 'node:path';
-import { PROJECT_FILE } from '../../start/project/index.ts';
+import { PROJECT_FILE } from '../../project/index.ts';
 
 /** The exit code of a preview that has found a difference. 1 and 2 mean that nothing was compared. */
 const EXIT_DIFFERENT = 3;

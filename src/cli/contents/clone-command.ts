@@ -3,7 +3,7 @@ import type { Terminal } from '../../base/index.ts';
 import { defineOn } from '../session/action.ts';
 import { repeated, wholeNumber } from '../session/arguments.ts';
 import { topicPattern } from '../admin/topic-deletion.ts';
-import { DEFAULT_DATA_DIR } from '../../start/settings/index.ts';
+import { DEFAULT_DATA_DIR } from '../../settings/index.ts';
 import { parseBrokerCount } from '../start/start-command.ts';
 import type { CloneOptions } from './run-clone.ts';
 

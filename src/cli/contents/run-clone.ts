@@ -25,13 +25,7 @@ import {
 import { pointInTime, UsageError } from '../session/arguments.ts';
 import { bytesText } from '../output/text.ts';
 import type { Session } from '../session/session.ts';
-import {
-  CONTROLLER_ID,
-  DEFAULT_DATA_DIR,
-  newClusterFolders,
-  refuseFile,
-  voterFolder,
-} from '../../start/settings/index.ts';
+import { CONTROLLER_ID, DEFAULT_DATA_DIR, newClusterFolders, refuseFile, voterFolder } from '../../settings/index.ts';
 import type { NewFolders } from '../../remote/new-cluster/index.ts';
 
 export interface CloneOptions {

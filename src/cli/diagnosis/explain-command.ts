@@ -9,7 +9,7 @@ import {
   hasName,
   type ClientReport,
   type WatchedClients,
-} from '../../operations/admin/index.ts';
+} from '../../admin/index.ts';
 import {
   listFindings,
   LONG_RUNNING_NOTE,
@@ -17,8 +17,8 @@ import {
   type Finding,
   type FindingKind,
 } from '../../observing/index.ts';
-import { ownCluster, type DiagnosisEndpoint } from '../../start/project/index.ts';
-import { printError } from '../../start/process/index.ts';
+import { ownCluster, type DiagnosisEndpoint } from '../../project/index.ts';
+import { printError } from '../../process/index.ts';
 import { controlAddress, controlEndpoint, controlTokenOption } from '../start/control-options.ts';
 import { allowOption, checkKinds } from '../start/finding-options.ts';
 

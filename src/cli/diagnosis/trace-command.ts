@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError } from 'commander';
 import { parseAddress } from '../../base/index.ts';
-import { printError } from '../../start/process/index.ts';
+import { printError } from '../../process/index.ts';
 
 /** Exit codes: 3 if the answers differ. */
 const EXIT = { failed: 1, different: 3 } as const;

@@ -1,12 +1,12 @@
 import { Command } from 'commander';
-import { DEFAULT_CONSOLE_PORT } from '../../start/settings/index.ts';
+import { DEFAULT_CONSOLE_PORT } from '../../settings/index.ts';
 import { isLoopback, systemClock } from '../../base/index.ts';
 import { sendsPlainPasswords } from '../../adapters/http/index.ts';
 import { UsageError } from '../session/arguments.ts';
 import { defineOn } from '../session/action.ts';
 import type { Properties } from '../../config/index.ts';
-import { listenForBrowsers } from '../../start/launch/index.ts';
-import { openLog } from '../../start/process/index.ts';
+import { listenForBrowsers } from '../../launch/index.ts';
+import { openLog } from '../../process/index.ts';
 import { consoleOptions } from '../start/console-options.ts';
 
 interface Options {

@@ -1,8 +1,8 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { holdProcess, sleep, systemClock } from '../../base/index.ts';
-import { allProjects, nearestProject, projectAt, WATCH_MS, type Project } from '../../start/project/index.ts';
-import { printError } from '../../start/process/index.ts';
+import { allProjects, nearestProject, projectAt, WATCH_MS, type Project } from '../../project/index.ts';
+import { printError } from '../../process/index.ts';
 
 export const NOT_RUNNING = 'Ottla is not running for this project.';
 

@@ -1,8 +1,8 @@
 import { Command } from 'commander';
 import { holdProcess, messageOf, realPath, Repository, writeNamedFile } from '../../base/index.ts';
-import { exitWith, isUserError } from '../../start/process/index.ts';
-import { PROJECT_FILE } from '../../start/project/index.ts';
-import { isAccessible, resolveStart, type ComposeOptions } from '../../start/settings/index.ts';
+import { exitWith, isUserError } from '../../process/index.ts';
+import { PROJECT_FILE } from '../../project/index.ts';
+import { isAccessible, resolveStart, type ComposeOptions } from '../../settings/index.ts';
 import { say } from './action.ts';
 
 export const initCommand = (): Command =>
@@ -51,7 +51,7 @@ async function init(): Promise<void> {
 
 /** Why Ottla cannot start the Kafka of this file. */
 async function problemOf(file: string): Promise<string | undefined> {
-  const { readCompose } = await import('../../start/compose/index.ts');
+  const { readCompose } = await import('../../containers/compose/index.ts');
   const options = resolveStart({ compose: [file], metrics: true, schemaRegistry: true }, 'start') as ComposeOptions;
   const origin = { repository: Repository.around('.') ?? new Repository('.'), place: () => PROJECT_FILE };
   return readCompose({ ...options, origins: new Map([['compose', origin]]) }, process.env).then(

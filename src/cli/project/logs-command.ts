@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError } from 'commander';
 import { DETAIL_MARK, diskFileSystem, olderPartOf, readFileIfThere, sleep, systemClock } from '../../base/index.ts';
-import type { Project } from '../../start/project/index.ts';
+import type { Project } from '../../project/index.ts';
 import { onProject } from './action.ts';
 
 const FOLLOW_MS = 100;

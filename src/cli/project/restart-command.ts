@@ -2,10 +2,10 @@ import { spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { Command } from 'commander';
 import { silentLogger } from '../../base/index.ts';
-import { printError } from '../../start/process/index.ts';
-import type { StartFlags } from '../../start/settings/index.ts';
+import { printError } from '../../process/index.ts';
+import type { StartFlags } from '../../settings/index.ts';
 import { parseConfigs } from '../start/start-command.ts';
-import { projectFileOf, untilStopped, type Project, type ProjectRecord } from '../../start/project/index.ts';
+import { projectFileOf, untilStopped, type Project, type ProjectRecord } from '../../project/index.ts';
 import { onProject } from './action.ts';
 
 export const restartCommand = (): Command =>

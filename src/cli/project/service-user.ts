@@ -1,5 +1,5 @@
 /** `ottla status --env --user` */
-import { PROJECT_FILE, type ProjectService } from '../../start/project/index.ts';
+import { PROJECT_FILE, type ProjectService } from '../../project/index.ts';
 import {
   hasPassword,
   issueSignIn,
@@ -7,7 +7,7 @@ import {
   readStoredClients,
   writeUserFiles,
   type ClientSignIn,
-} from '../../start/clients/index.ts';
+} from '../../client-settings/index.ts';
 import { diskFileSystem, shellWord, systemClock, systemRandom } from '../../base/index.ts';
 import { createClient, isKafkaError } from '../../client/index.ts';
 import { ErrorCode } from '../../wire/index.ts';

@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander';
 import { isoTime, systemClock } from '../../base/index.ts';
-import { durationText } from '../../operations/admin/index.ts';
+import { durationText } from '../../admin/index.ts';
 import {
   allProjects,
   healthOf,
@@ -9,9 +9,9 @@ import {
   type Project,
   type ProjectRecord,
   type ProjectService,
-} from '../../start/project/index.ts';
+} from '../../project/index.ts';
 import { NOT_RUNNING, onProject, say } from './action.ts';
-import { shellExports } from '../../start/clients/index.ts';
+import { shellExports } from '../../client-settings/index.ts';
 
 interface StatusOptions {
   readonly json?: boolean;

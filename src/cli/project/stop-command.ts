@@ -1,8 +1,8 @@
 import { resolve } from 'node:path';
 import { Command } from 'commander';
 import { shellWord } from '../../base/index.ts';
-import { DEFAULT_DATA_DIR } from '../../start/settings/index.ts';
-import { nearestProject, untilStopped, wipeData, type Project } from '../../start/project/index.ts';
+import { DEFAULT_DATA_DIR } from '../../settings/index.ts';
+import { nearestProject, untilStopped, wipeData, type Project } from '../../project/index.ts';
 import { NOT_RUNNING, onProject, say } from './action.ts';
 
 export const stopCommand = (): Command =>

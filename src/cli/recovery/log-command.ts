@@ -34,8 +34,8 @@ import {
   transactionStateLog,
 } from '../../wire/messages/index.ts';
 import { COMPRESSION_TYPES, prepareCompression } from '../../wire/records/index.ts';
-import { consoleLogger } from '../../start/process/index.ts';
-import { dataFoldersIn } from '../../start/settings/index.ts';
+import { consoleLogger } from '../../process/index.ts';
+import { dataFoldersIn } from '../../settings/index.ts';
 
 /** Exit codes, as in docs/operating/configuration.md. */
 const EXIT = { failed: 1, damaged: 3 } as const;

@@ -8,8 +8,8 @@ import {
   type RebuildPlan,
 } from '../../metadata/rebuild/index.ts';
 import { identityOf, LogDirectoryError } from '../../storage/index.ts';
-import { CONTROLLER_ID, nodeFoldersIn } from '../../start/settings/index.ts';
-import { printError } from '../../start/process/index.ts';
+import { CONTROLLER_ID, nodeFoldersIn } from '../../settings/index.ts';
+import { printError } from '../../process/index.ts';
 
 const EXIT = { failed: 1, misused: 2 } as const;
 

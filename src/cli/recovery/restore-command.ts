@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { parseBrokerCount, parseConfigs } from '../start/start-command.ts';
-import { DEFAULT_DATA_DIR } from '../../start/settings/index.ts';
+import { DEFAULT_DATA_DIR } from '../../settings/index.ts';
 import type { RestoreOptions } from './run-restore.ts';
 
 /** `ottla restore`: makes the data folder of a new cluster from remote storage. */

@@ -29,8 +29,8 @@ import {
   refuseFile,
   refuseRemoteStorage,
   type StartOptions,
-} from '../../start/settings/index.ts';
-import { printError } from '../../start/process/index.ts';
+} from '../../settings/index.ts';
+import { printError } from '../../process/index.ts';
 import { diskNameProblem, EMPTY_FOLDER_NAMES, LogDirectoryError, UNFINISHED_RESTORE } from '../../storage/index.ts';
 
 const EXIT = { failed: 1, misused: 2 } as const;

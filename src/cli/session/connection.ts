@@ -10,7 +10,7 @@ import {
   type ClientEnvironment,
 } from '../../client/index.ts';
 import type { Properties } from '../../config/index.ts';
-import { DEFAULT_BROKER, ownCluster, projectClients, projectOfVariables } from '../../start/project/index.ts';
+import { DEFAULT_BROKER, ownCluster, projectClients, projectOfVariables } from '../../project/index.ts';
 import { assignment, duration, repeated, type Assignment } from './arguments.ts';
 import { profileNamed, readProfiles } from './profile-file.ts';
 import {
@@ -19,8 +19,8 @@ import {
   readStoredClients,
   signInOfUser,
   type StoredClients,
-} from '../../start/clients/index.ts';
-import { DEFAULT_SECURE_FOLDER } from '../../start/settings/index.ts';
+} from '../../client-settings/index.ts';
+import { DEFAULT_SECURE_FOLDER } from '../../settings/index.ts';
 import { isLoopback } from '../../base/index.ts';
 
 export interface ConnectionOptions {

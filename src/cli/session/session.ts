@@ -22,7 +22,7 @@ import type { Properties } from '../../config/index.ts';
 import type { RegistryClient } from '../../schemas/serde/index.ts';
 import type { MetadataResponse } from '../../wire/messages/index.ts';
 import { Output } from '../output/output.ts';
-import { checkDefaultCluster } from '../../start/project/index.ts';
+import { checkDefaultCluster } from '../../project/index.ts';
 import { BOOTSTRAP, readConnection, type Connection, type ConnectionOptions } from './connection.ts';
 import { registryOf, registryPlace, type RegistryPlace } from './registry.ts';
 

@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import { printOverrideFile } from '../../start/launch/index.ts';
+import { printOverrideFile } from '../../launch/index.ts';
 
 export const composeOverrideCommand = (): Command =>
   new Command('compose-override')

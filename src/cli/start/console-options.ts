@@ -1,5 +1,5 @@
 import { InvalidArgumentError, Option } from 'commander';
-import { CLUSTER_FLAGS } from '../../start/settings/index.ts';
+import { CLUSTER_FLAGS } from '../../settings/index.ts';
 import { MAX_PORT } from '../../base/index.ts';
 import { isServiceVariable } from '../../config/index.ts';
 import { parseOrigin } from '../../adapters/http/index.ts';

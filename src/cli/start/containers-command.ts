@@ -1,8 +1,8 @@
 import { Command, Option } from 'commander';
 import { messageOf } from '../../base/index.ts';
 import { readContents } from '../../operations/contents/index.ts';
-import { projectFileOf } from '../../start/project/index.ts';
-import { clusterOf, type StartFlags } from '../../start/settings/index.ts';
+import { projectFileOf } from '../../project/index.ts';
+import { clusterOf, type StartFlags } from '../../settings/index.ts';
 import { parseImages, testKit } from './start-command.ts';
 
 /** The tag of the manual, because some modules of Testcontainers compare it with Confluent's versions. */
@@ -20,7 +20,7 @@ export const containersCommand = (): Command =>
     .option('--strict')
     .action(async (flags: { kafkaImage: string; startedBy?: 'java' }) => {
       const images = flags.startedBy && (await imagesOfProject());
-      const { serveContainers } = await import('../../start/docker-api/index.ts');
+      const { serveContainers } = await import('../../docker-api/index.ts');
       return serveContainers({ ...flags, ...(images && { images }), testKit });
     });
 

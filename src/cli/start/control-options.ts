@@ -1,7 +1,7 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { parseAddress } from '../../base/index.ts';
 import type { HttpAddress } from '../../adapters/http/index.ts';
-import type { ControlEndpoint } from '../../start/settings/index.ts';
+import type { ControlEndpoint } from '../../settings/index.ts';
 
 const LOCAL = new Set(['localhost', '127.0.0.1', '::1']);
 

@@ -1,11 +1,11 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { holdProcess, messageOf, milliseconds, shellWord } from '../../base/index.ts';
 import type { HuntFlags } from '../../hunt/index.ts';
-import { projectFileOf } from '../../start/project/index.ts';
+import { projectFileOf } from '../../project/index.ts';
 import { parsePort } from './console-options.ts';
 import { parseConfigs, projectFileOption } from './start-command.ts';
 import { parseSeed, parseTimes } from './turbulence-options.ts';
-import { typedConfigValue } from '../../start/settings/index.ts';
+import { typedConfigValue } from '../../settings/index.ts';
 
 const SHELL_FLAGS = ['app', 'results', 'reset', 'kill'] as const;
 const DEFAULT_WAIT_MS = 20_000;

@@ -1,6 +1,6 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import type { Start } from '../../start/launch/index.ts';
-import { axisProblem, valueOfAxis, type Matrix, type StartFlags } from '../../start/settings/index.ts';
+import type { Start } from '../../launch/index.ts';
+import { axisProblem, valueOfAxis, type Matrix, type StartFlags } from '../../settings/index.ts';
 
 export const matrixOptions = (): Option[] => [
   new Option(

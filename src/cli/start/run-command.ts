@@ -2,7 +2,7 @@ import { Command, Option } from 'commander';
 import { allowOption, checkKinds } from './finding-options.ts';
 import { groupFlags } from './help-groups.ts';
 import { matrixOfRun, matrixOptions } from './matrix-options.ts';
-import { runAsAsked } from './runs.ts';
+import { runAsAsked } from '../../run/index.ts';
 import { startCommand, startOf } from './start-command.ts';
 import { repeatOption } from './turbulence-options.ts';
 

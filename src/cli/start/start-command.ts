@@ -7,17 +7,10 @@ import {
   type ClusterFlagName,
   type FlagKind,
   type StartFlags,
-} from '../../start/settings/index.ts';
-import {
-  launch,
-  MAX_CONTROLLERS,
-  readStart,
-  serveRequests,
-  type Start,
-  type TestKit,
-} from '../../start/launch/index.ts';
-import { PROJECT_FILE } from '../../start/project/index.ts';
-import { exitWith, isUserError, LOG_FORMATS } from '../../start/process/index.ts';
+} from '../../settings/index.ts';
+import { launch, MAX_CONTROLLERS, readStart, serveRequests, type Start, type TestKit } from '../../launch/index.ts';
+import { PROJECT_FILE } from '../../project/index.ts';
+import { exitWith, isUserError, LOG_FORMATS } from '../../process/index.ts';
 import { loadContents, readContents, warnOfDifferences } from '../../operations/contents/index.ts';
 import { isAxis, refuseRepeatedFlags } from '../session/repeated-flags.ts';
 import { consoleOptions, parsePort } from './console-options.ts';
@@ -27,7 +20,7 @@ import { proxyOptions } from './proxy-options.ts';
 import { topicsOption } from './topics-option.ts';
 import { faultsOption, turbulenceOption } from './turbulence-options.ts';
 import { unknownVariables } from './unknown-variables.ts';
-import { forgetClientVariables } from '../../start/clients/index.ts';
+import { forgetClientVariables } from '../../client-settings/index.ts';
 
 /** Imported on first use, because most starts need none of them. */
 export const testKit: TestKit = {

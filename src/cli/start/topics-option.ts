@@ -1,5 +1,5 @@
 import { InvalidArgumentError, Option } from 'commander';
-import type { TopicFlag } from '../../start/settings/index.ts';
+import type { TopicFlag } from '../../settings/index.ts';
 
 export const topicsOption = (): Option =>
   new Option('--topics <topic...>', 'topics to create, such as orders, or orders:3 for three partitions').argParser(

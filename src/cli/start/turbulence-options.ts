@@ -1,6 +1,6 @@
 import { InvalidArgumentError, Option } from 'commander';
 import { systemRandom } from '../../base/index.ts';
-import { MAX_TURBULENCE_SEED } from '../../start/settings/index.ts';
+import { MAX_TURBULENCE_SEED } from '../../settings/index.ts';
 
 export const turbulenceOption = (): Option =>
   new Option(

@@ -1,6 +1,6 @@
 /** The faults of each run of a search. */
 import { SeededRandom } from '../../base/index.ts';
-import { MAX_TURBULENCE_SEED } from '../../start/settings/index.ts';
+import { MAX_TURBULENCE_SEED } from '../../settings/index.ts';
 import type { Aim } from './aim.ts';
 import type { Scenario } from './fault.ts';
 import { SCENARIOS, type Fault } from './kinds.ts';

@@ -1,6 +1,6 @@
 import { propertiesOf } from '../../input/index.ts';
 import { readAllContents } from '../../operations/contents/index.ts';
-import { clusterOf } from '../../start/settings/index.ts';
+import { clusterOf } from '../../settings/index.ts';
 import type { HuntOptions } from '../results/options.ts';
 import { PARTITIONS } from '../service/input-order.ts';
 

@@ -15,7 +15,7 @@ import { variablesOf, type Dependency } from '../service/dependencies.ts';
 import { warnOnce } from '../service/input.ts';
 import { TICK_MS } from '../service/pauses.ts';
 import { Relay } from '../service/relay.ts';
-import { clientVariables } from '../../start/clients/index.ts';
+import { clientVariables } from '../../client-settings/index.ts';
 
 const CLUSTER_CONFIG = {
   // On a busy machine, the short session of a test cluster would fence brokers.

@@ -1,7 +1,7 @@
 /** A process of the user with its children, and its output. */
 import { stripVTControlCharacters } from 'node:util';
 import { systemClock, within } from '../../base/index.ts';
-import { UserCommand } from '../../start/process/index.ts';
+import { UserCommand } from '../../process/index.ts';
 import type { Event } from '../history/history.ts';
 
 const KEPT_LINES = 20_000;

@@ -1,9 +1,9 @@
 /** The findings of `ottla run`: those of all tests of its command, also from before a reset, from forks and from the tests' own brokers. */
 import { resolve } from 'node:path';
 import { clearNamedFile, counted, SharedFolder, systemClock, writeNamedFile } from '../../base/index.ts';
-import { clientReports, clientScreen } from '../../operations/admin/index.ts';
-import type { FindingFlags } from '../../start/settings/index.ts';
-import type { ReportFindings, TestBrokerReport } from '../../start/launch/index.ts';
+import { clientReports, clientScreen } from '../../admin/index.ts';
+import type { FindingFlags } from '../../settings/index.ts';
+import type { ReportFindings, TestBrokerReport } from '../../launch/index.ts';
 import type { Finding, FindingKind } from '../api/index.ts';
 import { notAccepted, readBaseline, updateBaseline } from './baseline.ts';
 import { listFindings, summariseFindings } from './describing.ts';

@@ -1,6 +1,6 @@
 /** Writes the findings of a test's own broker for the surrounding `ottla run`. It writes them early, because the process may be killed. */
 import { PrivateFolder, systemClock, systemRandom, type Timer } from '../../base/index.ts';
-import type { TestBrokerReport } from '../../start/launch/index.ts';
+import type { TestBrokerReport } from '../../launch/index.ts';
 import type { Finding, FindingKind } from '../api/index.ts';
 import { withoutAllowed } from './kinds.ts';
 import type { Observation } from './observation.ts';

@@ -1,6 +1,6 @@
 import { missingPartition, Producer } from '../../client/index.ts';
 import type { RecordInput } from '../../wire/records/index.ts';
-import type { ProducedRecord } from './api/index.ts';
+import type { ProducedRecord } from '../../contents-format/index.ts';
 import type { ClusterAccess } from './target.ts';
 import { ensureTopic } from './topics.ts';
 

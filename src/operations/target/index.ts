@@ -1,5 +1,4 @@
 /** Works on a running broker or cluster with all rights: creates topics, appends records, and describes groups. */
-export type * from './api/index.ts';
 export { appendRecords, type RecordToAppend } from './appending.ts';
 export { describeGroup, groupIdsOf, offsetsOfGroup } from './groups.ts';
 export { checkData, encodeRecords } from './producing.ts';
@@ -23,7 +22,3 @@ export { helperClient, type ClusterAccess } from './target.ts';
 export { refuseUnencoded, unencodedParts } from './unencoded.ts';
 export { createMissingTopics, createTopics, ensureTopic, TOPIC_PROPERTIES } from './topics.ts';
 export { decodedProperties, recordBytes, recordProperties, recordSchema } from './record-schema.ts';
-export type { Contents } from './api/contents.ts';
-export type { SchemaToRegister } from './api/contents.ts';
-export type { AclToCreate } from './api/contents.ts';
-export type { RecordToProduce } from './api/records.ts';

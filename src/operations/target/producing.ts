@@ -3,7 +3,7 @@ import { nextTurn, systemClock } from '../../base/index.ts';
 import { exactJson, Serde, withoutOutdatedIds, type Encoder } from '../../schemas/serde/index.ts';
 import type { RecordToAppend } from './appending.ts';
 import type { ClusterAccess } from './target.ts';
-import type { RecordProperties, RecordSchema, RecordToProduce } from './api/index.ts';
+import type { RecordProperties, RecordSchema, RecordToProduce } from '../../contents-format/index.ts';
 import { check, closedObject, whole } from '../../input/index.ts';
 import {
   contentOf,

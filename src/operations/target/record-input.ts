@@ -3,7 +3,7 @@ import { types } from 'node:util';
 import { isInstant } from '../../base/index.ts';
 import * as v from 'valibot';
 import { bytesOfBase64, checkedTime, isPlainObject, type SchemaChoice } from '../../schemas/serde/index.ts';
-import type { RecordProperties, RecordSchema } from './api/index.ts';
+import type { RecordProperties, RecordSchema } from '../../contents-format/index.ts';
 import { anyObject, boolean, check, closedObject, number, text, type Properties } from '../../input/index.ts';
 import { recordProperties } from './record-schema.ts';
 

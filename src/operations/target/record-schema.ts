@@ -1,6 +1,6 @@
 /** The JSON form of records, in contents and in the control API. */
 import * as v from 'valibot';
-import type { Content } from './api/index.ts';
+import type { Content } from '../../contents-format/index.ts';
 import {
   about,
   anyJson,

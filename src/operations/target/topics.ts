@@ -1,7 +1,7 @@
 import { Backoff, holdProcess, sleep, systemClock } from '../../base/index.ts';
 import { createTopics as create, type NewTopic } from '../../client/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
-import type { TopicToCreate } from './api/index.ts';
+import type { TopicToCreate } from '../../contents-format/index.ts';
 import { anyObject, check, closedObject, number, propertiesOf, text } from '../../input/index.ts';
 import { spreadMetadata } from './settling.ts';
 import type { ClusterAccess } from './target.ts';

@@ -1,5 +1,5 @@
 import type { ConsumedRecord } from '../../client/index.ts';
-import { originOf } from '../../operations/admin/index.ts';
+import { originOf } from '../../admin/index.ts';
 import { schemaHeaderOf, type Decoded, type Part } from '../serde/index.ts';
 import type { Column } from './columns.ts';
 import { hasUnreadFields } from './filter/field-path.ts';

@@ -12,7 +12,7 @@ import {
   type Client,
   type ConsumedRecord,
 } from '../../client/index.ts';
-import { SENT_BACK_TOPIC } from '../../operations/admin/index.ts';
+import { SENT_BACK_TOPIC } from '../../admin/index.ts';
 import { DEFAULT_SCHEMAS_TOPIC } from '../serde/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 

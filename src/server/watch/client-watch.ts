@@ -1,6 +1,6 @@
 import type { GroupEvent } from '../../groups/index.ts';
 import { principalText } from '../../metadata/index.ts';
-import type { ClientFacts, ClientIdentity, Write } from '../../operations/admin/index.ts';
+import type { ClientFacts, ClientIdentity, Write } from '../../admin/index.ts';
 import { ErrorCode, type Input } from '../../wire/index.ts';
 import type { DeleteGroups, FetchRequest, ProduceRequest } from '../../wire/messages/index.ts';
 import type { AnsweredApi, ConnectionContext } from '../connections/connection-context.ts';

@@ -1,5 +1,5 @@
 import { removedMembers, type GroupEvent } from '../../groups/index.ts';
-import type { GroupWait } from '../../operations/admin/index.ts';
+import type { GroupWait } from '../../admin/index.ts';
 import type { MemoryBudget, RecentMap } from './memory-budget.ts';
 import type { Owned, WatchedBroker } from './watched-broker.ts';
 

@@ -1,5 +1,5 @@
 import { assignmentIn, removedMembers, subscriptionIn, type GroupEvent } from '../../groups/index.ts';
-import type { Member, ToldOffsets } from '../../operations/admin/index.ts';
+import type { Member, ToldOffsets } from '../../admin/index.ts';
 import type { Input } from '../../wire/index.ts';
 import type {
   ConsumerGroupHeartbeat,

@@ -1,5 +1,5 @@
 import type { Topic } from '../../metadata/index.ts';
-import type { OpenTransaction, Read } from '../../operations/admin/index.ts';
+import type { OpenTransaction, Read } from '../../admin/index.ts';
 import { isInMemory, type Input } from '../../wire/index.ts';
 import type { Fetch, FetchRequest, ListOffsetsRequest } from '../../wire/messages/index.ts';
 import { batchesOf } from '../../wire/records/index.ts';

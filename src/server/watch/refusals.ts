@@ -1,4 +1,4 @@
-import type { Refusal, Subject } from '../../operations/admin/index.ts';
+import type { Refusal, Subject } from '../../admin/index.ts';
 import { ErrorCode, errorName, isRetriable } from '../../wire/index.ts';
 import type { MemoryBudget, RecentMap } from './memory-budget.ts';
 import { topicOf, type Note, type Owned, type NamedTopic, type WatchedBroker } from './watched-broker.ts';

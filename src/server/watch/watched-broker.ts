@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/index.ts';
 import type { BrokerConfig } from '../../config/index.ts';
 import type { MetadataImage, Topic } from '../../metadata/index.ts';
-import type { Subject } from '../../operations/admin/index.ts';
+import type { Subject } from '../../admin/index.ts';
 import type { Replicas } from '../../replication/index.ts';
 
 export interface WatchedBroker {

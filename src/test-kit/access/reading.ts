@@ -8,7 +8,7 @@ import {
   type PartitionOffset,
   type TopicPartition,
 } from '../../client/index.ts';
-import { RecordCounter, type RangeCount } from '../../operations/admin/index.ts';
+import { RecordCounter, type RangeCount } from '../../admin/index.ts';
 import { check, text } from '../../input/index.ts';
 import { spreadMetadata, type ClusterAccess } from '../../operations/target/index.ts';
 

@@ -1,4 +1,4 @@
-import type { Configs, Contents, TopicToCreate } from '../../operations/target/index.ts';
+import type { Configs, Contents, TopicToCreate } from '../../contents-format/index.ts';
 import type { Fault, FaultDecision, FaultRule } from './faults.ts';
 import type { FindingMethods } from '../../observing/index.ts';
 import type { RecordedRequest } from './recording.ts';

@@ -25,7 +25,7 @@ export type {
   RecordSchema,
   RecordToProduce,
   TopicToCreate,
-} from '../../operations/target/index.ts';
+} from '../../contents-format/index.ts';
 export * from './attached.ts';
 export * from './broker.ts';
 export * from './cluster.ts';

@@ -1,4 +1,4 @@
-import type { ProducedRecord, RecordProperties, RecordToProduce } from '../../operations/target/index.ts';
+import type { ProducedRecord, RecordProperties, RecordToProduce } from '../../contents-format/index.ts';
 import type { WaitOptions } from './waits.ts';
 
 export interface ReceivedHeader {

@@ -1,6 +1,6 @@
 import { messageOf } from '../../base/index.ts';
 import type { OpenConsole } from '../../front-ends/console/index.ts';
-import { foldersOnDisk, startProxy } from '../../start/launch/index.ts';
+import { foldersOnDisk, startProxy } from '../../launch/index.ts';
 import { isApplicationTopic } from '../../observing/index.ts';
 import type { OpenProxy } from '../../front-ends/proxy/index.ts';
 import { missingApis } from '../../server/index.ts';

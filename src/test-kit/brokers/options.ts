@@ -8,7 +8,7 @@ import {
   readStartPlan,
   surroundingRun,
   withCellOfRun,
-} from '../../start/launch/index.ts';
+} from '../../launch/index.ts';
 import {
   clusterOf,
   MAX_BROKERS,
@@ -16,7 +16,7 @@ import {
   SIGN_IN_WAYS,
   withoutSignIn,
   type StartFlags,
-} from '../../start/settings/index.ts';
+} from '../../settings/index.ts';
 import { imitationConfigs } from '../../server/index.ts';
 import {
   about,

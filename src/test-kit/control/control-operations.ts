@@ -1,7 +1,7 @@
 /** The operations of the HTTP control API: methods of a test broker with their names, parameters and results. */
 import * as v from 'valibot';
 import { systemClock } from '../../base/index.ts';
-import { clientScreen } from '../../operations/admin/index.ts';
+import { clientScreen } from '../../admin/index.ts';
 import { clusterOperations } from './cluster-operations.ts';
 import { findingOperations } from './finding-operations.ts';
 import { MAIN_BROKER, type Subject } from './ids.ts';

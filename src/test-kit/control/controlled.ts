@@ -2,9 +2,9 @@
 import { assert, systemClock, systemRandom } from '../../base/index.ts';
 import { HttpListener } from '../../adapters/http/index.ts';
 import { likeBroker } from '../../broker/index.ts';
-import { clientReports } from '../../operations/admin/index.ts';
-import type { ControlEndpoint } from '../../start/settings/index.ts';
-import type { ControlledPlan, RunningBrokers } from '../../start/launch/index.ts';
+import { clientReports } from '../../admin/index.ts';
+import type { ControlEndpoint } from '../../settings/index.ts';
+import type { ControlledPlan, RunningBrokers } from '../../launch/index.ts';
 import { imitationConfigs, ListenError } from '../../server/index.ts';
 import { registryConfigs } from '../../schemas/registry/index.ts';
 import type { Contents, FaultRule, TestBroker, TestClusterOptions } from '../api/index.ts';

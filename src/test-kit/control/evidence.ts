@@ -1,6 +1,6 @@
 /** The files that `ottla run --evidence` gets of a cluster. Recordings hide passwords. */
 import { holdProcess, messageOf, systemClock, within } from '../../base/index.ts';
-import { groupLags } from '../../operations/admin/index.ts';
+import { groupLags } from '../../admin/index.ts';
 import { groupIdsOf } from '../../operations/target/index.ts';
 import type { Kit } from '../assembly/kit.ts';
 import { recordingText, transcript, withoutRepetitions } from '../recording/recording-files.ts';

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import type { ClientReport } from '../../operations/admin/index.ts';
+import type { ClientReport } from '../../admin/index.ts';
 import type { Snapshot } from '../api/index.ts';
 import type { Brokers, FaultIds, Ids, Subject } from './ids.ts';
 import type { Continuation } from './predicates.ts';

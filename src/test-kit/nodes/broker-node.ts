@@ -9,7 +9,7 @@ import {
   type FaultHook,
 } from '../../base/index.ts';
 import { startBroker, type Broker, type BrokerControls, type NodeSettings } from '../../broker/index.ts';
-import { withPortsOf } from '../../start/launch/index.ts';
+import { withPortsOf } from '../../launch/index.ts';
 import type { ObjectStore, StoreFault, StoreOperation } from '../../adapters/object-store/index.ts';
 import type { HighestIds } from '../../schemas/registry/index.ts';
 import { ListenError, type Interceptor } from '../../server/index.ts';

@@ -6,7 +6,7 @@ import {
   type Controller,
   type NodeSettings,
 } from '../../broker/index.ts';
-import { fenceEarlierBrokers } from '../../start/launch/index.ts';
+import { fenceEarlierBrokers } from '../../launch/index.ts';
 import { MemoryQuorum, type QuorumBackup } from '../../adapters/quorum-store/index.ts';
 import { settle } from '../../operations/target/index.ts';
 import { ControllerNode, type ControllerNodeOptions } from './controller-node.ts';

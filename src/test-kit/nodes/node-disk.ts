@@ -9,7 +9,7 @@ import {
   type Place,
 } from '../../base/index.ts';
 import type { NodeSettings } from '../../broker/index.ts';
-import type { Plan } from '../../start/launch/index.ts';
+import type { Plan } from '../../launch/index.ts';
 import { ownNamesIn } from '../../storage/index.ts';
 
 export interface SavedDisk {

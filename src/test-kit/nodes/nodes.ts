@@ -2,7 +2,7 @@ import { assert, holdProcess, Sequence, systemClock } from '../../base/index.ts'
 import type { Broker, NodeSettings } from '../../broker/index.ts';
 import { inProcessTransport, type Client, type Producer } from '../../client/index.ts';
 import { formatUrl } from '../../adapters/http/index.ts';
-import { TEST_CONTROLLER } from '../../start/launch/index.ts';
+import { TEST_CONTROLLER } from '../../launch/index.ts';
 import { THIS_BROKER, type MetadataImage, type Topic } from '../../metadata/index.ts';
 import { MemoryStore } from '../../adapters/object-store/index.ts';
 import type { HighestIds } from '../../schemas/registry/index.ts';

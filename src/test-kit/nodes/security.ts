@@ -1,7 +1,7 @@
 import { systemClock, systemRandom } from '../../base/index.ts';
 import type { KafkajsPassword, TestCredentials, TestSecurity } from '../api/index.ts';
-import { signInOf, type Proof, type SignIn, type SignInWishes } from '../../start/launch/index.ts';
-import { hasPassword } from '../../start/clients/index.ts';
+import { signInOf, type Proof, type SignIn, type SignInWishes } from '../../launch/index.ts';
+import { hasPassword } from '../../client-settings/index.ts';
 
 const USER = 'test';
 

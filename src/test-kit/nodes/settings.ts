@@ -1,6 +1,6 @@
 import type { NodeSettings } from '../../broker/index.ts';
 import type { Properties } from '../../config/index.ts';
-import { withPorts, type ControlledPlan, type Plan } from '../../start/launch/index.ts';
+import { withPorts, type ControlledPlan, type Plan } from '../../launch/index.ts';
 import type { FaultRule, TestSecurity } from '../api/index.ts';
 
 export interface KitSettings extends ControlledPlan {

@@ -1,5 +1,5 @@
 /** Decodes stored records, and converts them to the form that tests get. */
-import { originOf } from '../../operations/admin/index.ts';
+import { originOf } from '../../admin/index.ts';
 import { isUtf8 } from 'node:buffer';
 import { forEachInSlices, systemClock } from '../../base/index.ts';
 import { SCHEMAS_TOPIC } from '../../schemas/registry/index.ts';

@@ -1,7 +1,7 @@
 import type { Clock, FaultHook } from '../../base/index.ts';
 import type { BrokerConfig } from '../../config/index.ts';
 import type { GroupEvent } from '../../groups/index.ts';
-import { surroundingRun, type SurroundingRun } from '../../start/launch/index.ts';
+import { surroundingRun, type SurroundingRun } from '../../launch/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import type { StoreFault, StoreOperation } from '../../adapters/object-store/index.ts';
 import { ClientWatch, MemoryBudget, WATCH_BYTES, type Interceptor, type RunRequest } from '../../server/index.ts';

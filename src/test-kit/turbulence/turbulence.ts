@@ -1,5 +1,5 @@
 import { SeededRandom, systemRandom } from '../../base/index.ts';
-import { MAX_TURBULENCE_SEED } from '../../start/settings/index.ts';
+import { MAX_TURBULENCE_SEED } from '../../settings/index.ts';
 import type { FaultRule, TurbulenceOptions, TurbulenceReport } from '../api/index.ts';
 import type { TopicPartition } from '../faults/partitions.ts';
 import { stableName, type Exchange } from '../../observing/index.ts';

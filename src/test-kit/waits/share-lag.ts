@@ -1,5 +1,5 @@
 import { byPartition, partitionName, shareOffsets, type GroupDescription } from '../../client/index.ts';
-import { topicsOfGroup } from '../../operations/admin/index.ts';
+import { topicsOfGroup } from '../../admin/index.ts';
 import { partitionsOfTopic, unreadRecords } from '../access/reading.ts';
 import type { Unreplicated } from '../access/replicating.ts';
 import type { Kit } from '../assembly/kit.ts';

@@ -1,5 +1,5 @@
 import { byPartition, partitionName, type GroupDescription, type PartitionOffset } from '../../client/index.ts';
-import { topicsOfGroup } from '../../operations/admin/index.ts';
+import { topicsOfGroup } from '../../admin/index.ts';
 import { check, listOf, text } from '../../input/index.ts';
 import { describeGroup, offsetsOfGroup } from '../../operations/target/index.ts';
 import { partitionsOfTopic, unreadRecords } from '../access/reading.ts';

@@ -11,7 +11,7 @@ import {
   type RecordCounter,
   type TotalLag,
   type Verdict,
-} from '../../../operations/admin/index.ts';
+} from '../../../admin/index.ts';
 import { allSucceeded, byTopic, partitionName, type Client, type MemberDescription } from '../../../client/index.ts';
 import type { Group, GroupRow, Member, ShownLag } from '../api.ts';
 import { failureOf } from './refusal.ts';

@@ -1,6 +1,6 @@
 import { messageOf, randomUuid, systemClock, systemRandom } from '../../../base/index.ts';
 import { allSucceeded, type Client } from '../../../client/index.ts';
-import { executeMoves, type MoveGoal, type MovePlan } from '../../../operations/admin/index.ts';
+import { executeMoves, type MoveGoal, type MovePlan } from '../../../admin/index.ts';
 import type { MoveProgress } from '../api.ts';
 import { Refusal } from './refusal.ts';
 

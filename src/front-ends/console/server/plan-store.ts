@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { randomUuid, systemRandom } from '../../../base/index.ts';
-import type { Change, Preview } from '../../../operations/admin/index.ts';
+import type { Change, Preview } from '../../../admin/index.ts';
 import type { Confirmation, Plan } from '../api.ts';
 import { Refusal } from './refusal.ts';
 

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { isReadable } from '../../../base/index.ts';
-import { originOf, reasonOf } from '../../../operations/admin/index.ts';
+import { originOf, reasonOf } from '../../../admin/index.ts';
 import { hexOf, integerIn, type Column } from '../../../schemas/readable-records/index.ts';
 import { decodedJson, type Decoded } from '../../../schemas/serde/index.ts';
 import type { Content, Format, Preview, RecordDetail, RecordRow } from '../api.ts';

@@ -10,7 +10,7 @@ import {
   type TopicDescription,
   type TopicPartition,
 } from '../../../client/index.ts';
-import type { AllGroupLags, GroupLag, RecordCounter } from '../../../operations/admin/index.ts';
+import type { AllGroupLags, GroupLag, RecordCounter } from '../../../admin/index.ts';
 import type { PartitionRow } from '../api.ts';
 import { readAllGroups } from './group-kinds.ts';
 import { leftOut } from './refusal.ts';

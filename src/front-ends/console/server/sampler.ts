@@ -11,7 +11,7 @@ import {
   type Health,
   type TotalLag,
   type Verdict,
-} from '../../../operations/admin/index.ts';
+} from '../../../admin/index.ts';
 import type { GroupRow, History } from '../api.ts';
 import { groupRows } from './group-kinds.ts';
 import { isInternal } from './internal-topics.ts';

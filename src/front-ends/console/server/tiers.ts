@@ -1,5 +1,5 @@
 import { byPartition, describeConfigs, type Client } from '../../../client/index.ts';
-import { describeTiers, hasTiers, isRemoteUnknown } from '../../../operations/admin/index.ts';
+import { describeTiers, hasTiers, isRemoteUnknown } from '../../../admin/index.ts';
 import type { TieredPartitionRow } from '../api.ts';
 import { leftOut } from './refusal.ts';
 import { FIGURE_MS, type MeasuredTopic } from './sample.ts';

@@ -6,7 +6,7 @@ import {
   type GroupDescription,
   type TopicPartition,
 } from '../../../client/index.ts';
-import { groupLags, type GroupLag } from '../../../operations/admin/index.ts';
+import { groupLags, type GroupLag } from '../../../admin/index.ts';
 import { fail } from '../failures.ts';
 import { table } from '../java/table.ts';
 import type { Session } from '../session.ts';

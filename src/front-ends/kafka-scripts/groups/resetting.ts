@@ -13,7 +13,7 @@ import {
   resetOffsets,
   type PlannedOffset,
   type ResetStrategy,
-} from '../../../operations/admin/index.ts';
+} from '../../../admin/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
 import { misuse } from '../failures.ts';
 import { onCodes } from '../java/exceptions.ts';

@@ -6,7 +6,7 @@ import {
   type ConfigResource,
   type TopicPartition,
 } from '../../../client/index.ts';
-import { THROTTLE_CONFIGS } from '../../../operations/admin/index.ts';
+import { THROTTLE_CONFIGS } from '../../../admin/index.ts';
 import { activeBrokers } from '../cluster/active-brokers.ts';
 import { inNameOrder, inNumberOrder } from '../java/order.ts';
 import { plural } from '../java/text.ts';

@@ -8,7 +8,7 @@ import {
   type Client,
   type GroupDescription,
 } from '../../../client/index.ts';
-import { planOffsetReset, resetObstacle, resetOffsets } from '../../../operations/admin/index.ts';
+import { planOffsetReset, resetObstacle, resetOffsets } from '../../../admin/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
 import { BROKER_FLAGS } from '../connecting.ts';
 import { misuse } from '../failures.ts';

@@ -18,8 +18,8 @@ import {
   resetOffsets,
   type PlannedOffset,
   type ResetStrategy,
-} from '../../../operations/admin/index.ts';
-import { checkDefaultCluster, DEFAULT_BROKER, ownCluster, ProjectError } from '../../../start/project/index.ts';
+} from '../../../admin/index.ts';
+import { checkDefaultCluster, DEFAULT_BROKER, ownCluster, ProjectError } from '../../../project/index.ts';
 import { BROKER_FLAGS, NO_ZOOKEEPER, withServers } from '../connecting.ts';
 import { fail } from '../failures.ts';
 import { pickFlags, type flags as consumerFlags } from '../groups/flags.ts';

@@ -8,7 +8,7 @@ import {
   type Client,
   type TopicPartition,
 } from '../../../client/index.ts';
-import { resetOffsets } from '../../../operations/admin/index.ts';
+import { resetOffsets } from '../../../admin/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
 import { deleteOffsetsOf } from '../groups/deleting.ts';
 import { topicsIn } from '../groups/flags.ts';

@@ -1,5 +1,5 @@
 /** kafka-transactions (Kafka's TransactionsCommand). */
-import { abortInPartition, hangingTransactions, type ProducerInPartition } from '../../../operations/admin/index.ts';
+import { abortInPartition, hangingTransactions, type ProducerInPartition } from '../../../admin/index.ts';
 import {
   allSucceeded,
   describeProducers,

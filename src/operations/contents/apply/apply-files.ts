@@ -1,9 +1,10 @@
 /** Compares a cluster with contents files, for `ottla apply` and for a start on an existing folder. */
 import { messageOf, shellWord, type Logger } from '../../../base/index.ts';
-import type { ContentsTarget } from '../../../start/settings/index.ts';
+import type { ContentsTarget } from '../../../settings/index.ts';
 import { readAllContents } from '../files/contents-input.ts';
 import { wantedBy, type Wanted } from '../files/wanted.ts';
-import { registryOf, type Contents } from '../../target/index.ts';
+import type { Contents } from '../../../contents-format/index.ts';
+import { registryOf } from '../../target/index.ts';
 import type { Cluster, Difference } from './difference.ts';
 import { aclDifferences, quotaDifferences, userDifferences } from './rights-differences.ts';
 import { schemaDifferences } from './schema-differences.ts';

@@ -2,8 +2,8 @@
 import { allSucceeded, describeCluster, describeTopics } from '../../../client/index.ts';
 import { definitionOf, isSecretConfig, splitList } from '../../../config/index.ts';
 import { propertiesOf } from '../../../input/index.ts';
-import { clusterOf, releaseText } from '../../../start/settings/index.ts';
-import type { Contents } from '../../target/index.ts';
+import { clusterOf, releaseText } from '../../../settings/index.ts';
+import type { Contents } from '../../../contents-format/index.ts';
 import {
   canonical,
   IS_OF_REPLICAS,

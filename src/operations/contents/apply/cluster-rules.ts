@@ -28,7 +28,7 @@ import {
 } from '../../../config/index.ts';
 import { METADATA_VERSION } from '../../../metadata/index.ts';
 import { closestRelease, defaultsOf, readImitation } from '../../../server/index.ts';
-import type { SignInWay } from '../../../start/settings/index.ts';
+import type { SignInWay } from '../../../settings/index.ts';
 import {
   apis,
   AddPartitionsToTxn,

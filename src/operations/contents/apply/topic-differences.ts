@@ -13,7 +13,7 @@ import {
   type Outcome,
   type TopicDescription,
 } from '../../../client/index.ts';
-import { configLosses, readLayout, spareReplicaWarning, THROTTLE_CONFIGS } from '../../admin/index.ts';
+import { configLosses, readLayout, spareReplicaWarning, THROTTLE_CONFIGS } from '../../../admin/index.ts';
 import { configSource, topicConfigs } from '../../../config/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
 import type { Cluster, Difference } from './difference.ts';

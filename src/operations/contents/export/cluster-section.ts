@@ -1,7 +1,7 @@
 /** The property `cluster` of an export. */
 import { BrokerConfig, IMITATED_RELEASE, mergeProperties, type Properties } from '../../../config/index.ts';
 import { STANDARD_AUTHORIZER } from '../../../security/authorization/index.ts';
-import type { ClusterSettings } from '../../target/index.ts';
+import type { ClusterSettings } from '../../../contents-format/index.ts';
 import { canonical, MECHANISMS, startDefaults, type ClusterRules } from '../apply/cluster-rules.ts';
 
 /** @param hasAuthorizer also without ACLs, it refuses clients */

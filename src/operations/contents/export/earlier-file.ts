@@ -1,7 +1,7 @@
 /** Reads the file into which an export goes, and prints it with the changes. */
 import { isDeepStrictEqual } from 'node:util';
 import { parseTree } from 'jsonc-parser';
-import type { Contents, SchemaToRegister, AclToCreate } from '../../target/index.ts';
+import type { Contents, SchemaToRegister, AclToCreate } from '../../../contents-format/index.ts';
 import { decodeTextFile, diskFileSystem, isLink, printable } from '../../../base/index.ts';
 import { insideOf, repositoryOf } from '../files/repository-files.ts';
 import { readFile } from '../../../input/index.ts';

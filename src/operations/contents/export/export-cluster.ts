@@ -3,7 +3,7 @@ import { MAX_JSON_BYTES } from '../../../input/index.ts';
 import { DEFAULT_SCHEMAS_TOPIC, exactJson } from '../../../schemas/serde/index.ts';
 import { allSucceeded, describeTopics } from '../../../client/index.ts';
 import { topicSynonyms } from '../../../config/index.ts';
-import { SENT_BACK_TOPIC } from '../../admin/index.ts';
+import { SENT_BACK_TOPIC } from '../../../admin/index.ts';
 import { documentsOf, MAX_YAML_BYTES } from '../files/contents-input.ts';
 import { readRules, type RulesSource } from '../apply/cluster-rules.ts';
 import { readAcls } from '../apply/rights-differences.ts';
@@ -13,7 +13,7 @@ import { SchemaForms } from './schema-forms.ts';
 import { exportedSchemas, type SchemaSource } from './schemas.ts';
 import { exportedAcls, exportedQuotas, exportedTopics } from './settings.ts';
 import { editedText, splitAcls, withEarlierSchemas, type EarlierFile } from './earlier-file.ts';
-import { clusterOf } from '../../../start/settings/index.ts';
+import { clusterOf } from '../../../settings/index.ts';
 import { HIDDEN_CONFIGS, mergedDocuments, removalsOf, withKeptSettings } from './merging.ts';
 import { authorizerConfigsOf } from './authorizer.ts';
 

@@ -1,7 +1,7 @@
 /** Merges an export into the documents of an existing file. They keep what no cluster shows, such as ports and users. */
 import { isDeepStrictEqual } from 'node:util';
-import { CLUSTER_FLAGS, type ClusterFlagName } from '../../../start/settings/index.ts';
-import type { ClusterSettings } from '../../target/index.ts';
+import { CLUSTER_FLAGS, type ClusterFlagName } from '../../../settings/index.ts';
+import type { ClusterSettings } from '../../../contents-format/index.ts';
 import { exactJson, isPlainObject } from '../../../schemas/serde/index.ts';
 import { printable } from '../../../base/index.ts';
 import { ALLOW_EVERYONE, SUPER_USERS } from './authorizer.ts';

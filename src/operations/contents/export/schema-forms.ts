@@ -13,7 +13,7 @@ import {
   type RegistryClient,
   type SchemaChoice,
 } from '../../../schemas/serde/index.ts';
-import type { SchemaToRegister } from '../../target/index.ts';
+import type { SchemaToRegister } from '../../../contents-format/index.ts';
 
 export type Configs = Readonly<Record<string, unknown>>;
 

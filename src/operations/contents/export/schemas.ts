@@ -1,7 +1,7 @@
 import { messageOf, Slots } from '../../../base/index.ts';
 import { RegistryRequestError, type RegistryClient } from '../../../schemas/serde/index.ts';
 import { readVersions, shortened, type SchemaVersion } from '../../clone/index.ts';
-import type { CompatibilityLevel, SchemaToRegister } from '../../target/index.ts';
+import type { CompatibilityLevel, SchemaToRegister } from '../../../contents-format/index.ts';
 import { configPath, levelAt } from '../files/schemas.ts';
 
 export interface SchemaSource {

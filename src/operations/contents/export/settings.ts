@@ -10,7 +10,7 @@ import {
   type TopicDescription,
 } from '../../../client/index.ts';
 import { listed } from '../../../base/index.ts';
-import { THROTTLE_CONFIGS } from '../../admin/index.ts';
+import { THROTTLE_CONFIGS } from '../../../admin/index.ts';
 import {
   BrokerConfig,
   configSource,
@@ -28,7 +28,7 @@ import {
   AclResource,
   type Acl,
 } from '../../../metadata/index.ts';
-import type { AclToCreate, DeclaredTopic, QuotaToSet } from '../../target/index.ts';
+import type { AclToCreate, DeclaredTopic, QuotaToSet } from '../../../contents-format/index.ts';
 import { aclText, nameOf, reasonOf } from '../apply/rights-differences.ts';
 
 type Note = (text: string) => void;

@@ -6,7 +6,7 @@ import {
   AclResource,
   type Acl,
 } from '../../../metadata/index.ts';
-import type { AclToCreate } from '../../target/index.ts';
+import type { AclToCreate } from '../../../contents-format/index.ts';
 
 /** Accepts `DescribeConfigs` and `DESCRIBE_CONFIGS`. */
 function operationCode(name: string): number {

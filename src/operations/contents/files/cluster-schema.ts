@@ -30,8 +30,8 @@ import {
   SIGN_IN_WAYS,
   type FlagKind,
   type Origin,
-} from '../../../start/settings/index.ts';
-import type { ClusterSettings, Contents } from '../../target/index.ts';
+} from '../../../settings/index.ts';
+import type { ClusterSettings, Contents } from '../../../contents-format/index.ts';
 
 const port = between(0, MAX_PORT);
 const path = v.pipe(text, v.nonEmpty());

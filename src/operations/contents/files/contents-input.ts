@@ -16,12 +16,12 @@ import type { SchemaFile } from '../../../schemas/registry/index.ts';
 import { checkedCluster, matrixMistakes } from './cluster-schema.ts';
 import { contentsFile } from './contents-schema.ts';
 import { withPasswords, type Variables } from './passwords.ts';
-import type { Contents, RecordFile } from '../../target/index.ts';
+import type { Contents, RecordFile } from '../../../contents-format/index.ts';
 import { keepSource, placeInList } from './record-places.ts';
 import { withImports } from './schema-imports.ts';
 import { wantedBy } from './wanted.ts';
 import { insideOf, repositoryOf } from './repository-files.ts';
-import type { Origin } from '../../../start/settings/index.ts';
+import type { Origin } from '../../../settings/index.ts';
 
 /** The parser of YAML needs about a second for each MiB. */
 export const MAX_YAML_BYTES = 8 * 1024 * 1024;

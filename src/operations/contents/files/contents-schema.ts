@@ -20,7 +20,8 @@ import {
   type Schema,
 } from '../../../input/index.ts';
 import { COMPATIBILITY_LEVELS } from '../../../schemas/registry/index.ts';
-import { recordProperties, recordSchema, type AclToCreate, type Contents } from '../../target/index.ts';
+import type { AclToCreate, Contents } from '../../../contents-format/index.ts';
+import { recordProperties, recordSchema } from '../../target/index.ts';
 import { clusterSchema } from './cluster-schema.ts';
 
 /** What topicctl, Terraform, Strimzi and admin clients call our properties, in lower case and without `_`, `-` and `.`. */

@@ -1,5 +1,5 @@
 import { isPlainObject } from '../../../schemas/serde/index.ts';
-import type { Contents } from '../../target/index.ts';
+import type { Contents } from '../../../contents-format/index.ts';
 import type { Mistake } from '../../../input/index.ts';
 
 export type Variables = Readonly<Record<string, string | undefined>>;

@@ -1,5 +1,5 @@
 import { describeQuotas, type Client, type Quota, type QuotaEntity } from '../../../client/index.ts';
-import type { QuotaToSet } from '../../target/index.ts';
+import type { QuotaToSet } from '../../../contents-format/index.ts';
 
 export function entityOf({ user, clientId, ip }: QuotaToSet): QuotaEntity {
   const parts = Object.entries({ user, 'client-id': clientId, ip }).filter(([, name]) => name !== undefined);

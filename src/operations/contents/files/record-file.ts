@@ -10,14 +10,12 @@ import {
   type FileItem,
   type PartSchema,
 } from '../../../schemas/readable-records/index.ts';
+import type { RecordFile, RecordSchema, RecordToProduce } from '../../../contents-format/index.ts';
 import {
   encodeRecords,
   registryOf,
   schemaChoice,
-  type RecordFile,
-  type RecordSchema,
   type RecordToAppend,
-  type RecordToProduce,
   type ClusterAccess,
 } from '../../target/index.ts';
 import { readFile } from '../../../input/index.ts';

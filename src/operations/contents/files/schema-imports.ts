@@ -2,7 +2,7 @@ import { dirname, resolve } from 'node:path';
 import { decodeTextFile, Repository, silentLogger } from '../../../base/index.ts';
 import { readFile, warn } from '../../../input/index.ts';
 import { readSchemaSet, type SchemaFile } from '../../../schemas/registry/index.ts';
-import type { Contents, SchemaToRegister } from '../../target/index.ts';
+import type { Contents, SchemaToRegister } from '../../../contents-format/index.ts';
 import { schemaTypeIn } from './schemas.ts';
 import { filesOf } from './repository-files.ts';
 

@@ -6,13 +6,8 @@ import {
   type RegistryClient,
   type SchemaType,
 } from '../../../schemas/serde/index.ts';
-import {
-  registryOf,
-  type CompatibilityLevel,
-  type Contents,
-  type SchemaToRegister,
-  type ClusterAccess,
-} from '../../target/index.ts';
+import type { CompatibilityLevel, Contents, SchemaToRegister } from '../../../contents-format/index.ts';
+import { registryOf, type ClusterAccess } from '../../target/index.ts';
 import { readFile } from '../../../input/index.ts';
 
 /** Steps that take back the changes so far, in the order of the changes. */

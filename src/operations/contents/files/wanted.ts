@@ -1,8 +1,8 @@
 /** Joins contents to one plan of what a cluster should have. A start, the test kit and `ottla apply` all work from it. */
-import { aclWarnings } from '../../admin/index.ts';
+import { aclWarnings } from '../../../admin/index.ts';
 import { quotaWarnings, type NewTopic, type Quota } from '../../../client/index.ts';
 import { aclKey, type Acl } from '../../../metadata/index.ts';
-import type { Contents, DeclaredTopic, OffsetsToCommit } from '../../target/index.ts';
+import type { Contents, DeclaredTopic, OffsetsToCommit } from '../../../contents-format/index.ts';
 import { aclsOf } from './acls.ts';
 import { entityOf, entityText, limitsOf } from './quotas.ts';
 import { subjectsOf, type Subject } from './schemas.ts';

@@ -13,20 +13,19 @@ import {
   type NewTopic,
   type PartitionOffset,
 } from '../../../client/index.ts';
-import type { ContentsTarget, InitialContents } from '../../../start/settings/index.ts';
+import type { ContentsTarget, InitialContents } from '../../../settings/index.ts';
 import type { Acl } from '../../../metadata/index.ts';
 import { isPlainObject, type Part } from '../../../schemas/serde/index.ts';
 import { unfinishedContentsWarning } from '../../../storage/index.ts';
 import { expiryCheckOf } from '../../../schemas/readable-records/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
+import type { Contents, OffsetsToCommit } from '../../../contents-format/index.ts';
 import {
   appendRecords,
   createMissingTopics,
   offsetsOfGroup,
   refuseUnencoded,
   unencodedParts,
-  type Contents,
-  type OffsetsToCommit,
   type RecordToAppend,
   type ClusterAccess,
 } from '../../target/index.ts';

@@ -1,13 +1,8 @@
 /** Records and references name a schema by its numbers, so the schemas of an export keep theirs. */
 import { messageOf } from '../../../base/index.ts';
 import { idPath, isPlainObject, RegistryRequestError, subjectPath } from '../../../schemas/serde/index.ts';
-import {
-  registryOf,
-  type ClusterAccess,
-  type Contents,
-  type RecordToProduce,
-  type SchemaToRegister,
-} from '../../target/index.ts';
+import type { Contents, RecordToProduce, SchemaToRegister } from '../../../contents-format/index.ts';
+import { registryOf, type ClusterAccess } from '../../target/index.ts';
 import { subjectsOf, unlessMissing, type Undo } from '../files/schemas.ts';
 import { readVersions } from '../../clone/index.ts';
 

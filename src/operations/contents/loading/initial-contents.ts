@@ -1,6 +1,6 @@
 import { systemRandom, type Logger } from '../../../base/index.ts';
 import { alterUsers, isKafkaError } from '../../../client/index.ts';
-import type { ContentsTarget, InitialContents } from '../../../start/settings/index.ts';
+import type { ContentsTarget, InitialContents } from '../../../settings/index.ts';
 import { ScramMechanism } from '../../../metadata/index.ts';
 import { createMissingTopics, type ClusterAccess } from '../../target/index.ts';
 import { withTargetOf } from './running-target.ts';

@@ -1,6 +1,6 @@
 import { systemClock } from '../../../base/index.ts';
 import { brokerTransport } from '../../../client/index.ts';
-import type { ContentsTarget } from '../../../start/settings/index.ts';
+import type { ContentsTarget } from '../../../settings/index.ts';
 import { helperClient, type ClusterAccess } from '../../target/index.ts';
 
 /** Works on a broker or a local cluster of the command. */

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { isReadable } from '../../../base/index.ts';
 import { PARTITIONERS, readRanges, type Client, type PartitionDescription } from '../../../client/index.ts';
-import { logRanges } from '../../../operations/admin/index.ts';
+import { logRanges } from '../../../admin/index.ts';
 import { schemaHeaderOf } from '../../serde/index.ts';
 import { FilterError } from './field-path.ts';
 

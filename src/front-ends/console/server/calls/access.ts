@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { systemRandom } from '../../../../base/index.ts';
-import { aclWarnings } from '../../../../operations/admin/index.ts';
+import { aclWarnings } from '../../../../admin/index.ts';
 import {
   allSucceeded,
   alterQuotas,

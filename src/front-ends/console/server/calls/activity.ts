@@ -2,7 +2,7 @@
 import { systemClock } from '../../../../base/index.ts';
 import type { BrokerActivity } from '../../../../broker/index.ts';
 import { clusterRights, describeCluster } from '../../../../client/index.ts';
-import { clientReports, factLines } from '../../../../operations/admin/index.ts';
+import { clientReports, factLines } from '../../../../admin/index.ts';
 import type { Handlers } from '../call.ts';
 import { readGroup } from '../group-kinds.ts';
 import { Refusal } from '../refusal.ts';

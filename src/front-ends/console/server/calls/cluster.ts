@@ -1,6 +1,6 @@
 import { occurrences } from '../../../../base/index.ts';
 import { allSucceeded, describeConfigs } from '../../../../client/index.ts';
-import { NO_CONTROLLER } from '../../../../operations/admin/index.ts';
+import { NO_CONTROLLER } from '../../../../admin/index.ts';
 import { configSource, isDeletingConfig } from '../../../../config/index.ts';
 import { ApiVersions } from '../../../../wire/messages/index.ts';
 import type { BrokerRow } from '../../api.ts';

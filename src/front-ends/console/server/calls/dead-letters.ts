@@ -1,4 +1,4 @@
-import { sendBack } from '../../../../operations/admin/index.ts';
+import { sendBack } from '../../../../admin/index.ts';
 import type { ConsumedRecord } from '../../../../client/index.ts';
 import type { SentBack } from '../../api.ts';
 import type { Handlers } from '../call.ts';

@@ -1,5 +1,5 @@
 import { mapInSlices, within } from '../../../../base/index.ts';
-import { diagnoseLag } from '../../../../operations/admin/index.ts';
+import { diagnoseLag } from '../../../../admin/index.ts';
 import type { Handlers } from '../call.ts';
 import { groupOf, readGroup } from '../group-kinds.ts';
 import { leftOut } from '../refusal.ts';

@@ -12,7 +12,7 @@ import {
   previewMoves,
   retiredVotersNote,
   type MovePlan,
-} from '../../../../operations/admin/index.ts';
+} from '../../../../admin/index.ts';
 import type { Handlers } from '../call.ts';
 import { checking, leftOut, Refusal } from '../refusal.ts';
 

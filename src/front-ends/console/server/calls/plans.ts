@@ -14,7 +14,7 @@ import {
   type DeletionPreview,
   type ResetPreview,
   type ResetStrategy,
-} from '../../../../operations/admin/index.ts';
+} from '../../../../admin/index.ts';
 import { partitionsOf, type Client, type TopicPartition } from '../../../../client/index.ts';
 import type { PlanCalls } from '../../api.ts';
 import type { Handlers } from '../call.ts';

@@ -1,5 +1,5 @@
 import { partitionsOf, Producer, type ProducerRecord } from '../../../../client/index.ts';
-import { recordCheckOf } from '../../../../operations/admin/index.ts';
+import { recordCheckOf } from '../../../../admin/index.ts';
 import {
   chunksOf,
   cleanText,

@@ -6,7 +6,7 @@ import {
   mayOnSomeTopic,
   topicRights,
 } from '../../../../client/index.ts';
-import { groupToReset, isOnlyCompacted } from '../../../../operations/admin/index.ts';
+import { groupToReset, isOnlyCompacted } from '../../../../admin/index.ts';
 import { RegistryRequestError } from '../../../../schemas/serde/index.ts';
 import type { Calls } from '../../api.ts';
 import type { Handlers } from '../call.ts';

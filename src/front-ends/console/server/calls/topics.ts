@@ -6,7 +6,7 @@ import {
   describeLogDirs,
   describeTopics,
 } from '../../../../client/index.ts';
-import { isUnderReplicated, spareReplicaWarning, sumOfCounts, totalLag } from '../../../../operations/admin/index.ts';
+import { isUnderReplicated, spareReplicaWarning, sumOfCounts, totalLag } from '../../../../admin/index.ts';
 import type { ShownLag, TopicFigures } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import { configValue } from '../config-values.ts';

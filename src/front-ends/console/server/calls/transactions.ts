@@ -1,5 +1,5 @@
 import { allTransactions, byPartition } from '../../../../client/index.ts';
-import { blocksOf } from '../../../../operations/admin/index.ts';
+import { blocksOf } from '../../../../admin/index.ts';
 import type { Handlers } from '../call.ts';
 import { failureOf } from '../refusal.ts';
 import { groupsIn } from '../sample.ts';

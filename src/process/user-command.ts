@@ -1,0 +1,100 @@
+/** The command of `ottla run` or `ottla hunt`, as a child process. */
+import type { ChildProcess, StdioOptions } from 'node:child_process';
+import { constants } from 'node:os';
+import { isatty } from 'node:tty';
+// On Windows, `npm` and `mvn` are batch files, which Node neither finds nor runs without a shell and its quoting.
+import { spawn } from 'cross-spawn';
+import { systemProcesses } from '../base/index.ts';
+import { printError } from './print-error.ts';
+
+/** As in a shell. */
+const EXIT = { notExecutable: 126, notFound: 127, bySignal: 128 } as const;
+/** The time between the guard's SIGTERM and its SIGKILL. */
+const GRACE_S = 2;
+
+function send(signal: NodeJS.Signals, target: number | undefined): void {
+  try {
+    if (target !== undefined) process.kill(target, signal);
+  } catch (error) {
+    // All processes have ended, or belong to another user.
+    if (!['ESRCH', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+  }
+}
+
+/** npm passes SIGTERM on to its script. Undefined if the process group has no npm, or the processes cannot be listed. */
+async function membersBesideNpm(group: number | undefined): Promise<number[] | undefined> {
+  const members = (await systemProcesses.list().catch(() => [])).filter((each) => each.group === group);
+  const others = members.filter(({ words }) => !words.join(' ').startsWith('npm '));
+  return others.length < members.length ? others.map(({ pid }) => pid) : undefined;
+}
+
+export class UserCommand {
+  /** Resolves to the exit code. */
+  readonly ended: Promise<number>;
+  /** Resolves when the command has ended, and so have the processes that write to its `onOutput`. */
+  readonly closed: Promise<void>;
+  readonly #child: ChildProcess;
+  /**
+   * In its own process group, the processes that the command starts can be ended with it. In a terminal it stays in our group,
+   * because it would lose prompts and job control.
+   */
+  readonly #hasGroup: boolean;
+  #isTerminated = false;
+
+  /** @param onOutput gets the output in place of the terminal; the command then has no input */
+  constructor([program = '', ...args]: readonly string[], env: NodeJS.ProcessEnv, onOutput?: (text: string) => void) {
+    this.#hasGroup = process.platform !== 'win32' && (onOutput !== undefined || !isatty(0));
+    const stdio: StdioOptions = onOutput === undefined ? 'inherit' : ['ignore', 'pipe', 'pipe'];
+    this.#child = spawn(program, args, { env, stdio, detached: this.#hasGroup });
+    if (onOutput !== undefined)
+      for (const stream of [this.#child.stdout, this.#child.stderr]) stream?.setEncoding('utf8').on('data', onOutput);
+    this.closed = new Promise((resolve) => this.#child.once('close', () => resolve()));
+    const guard = this.#startGuard(onOutput !== undefined);
+    this.ended = new Promise((resolve) => {
+      this.#child.once('error', ({ code, message }: NodeJS.ErrnoException) => {
+        printError(new Error(`cannot run ${program}: ${code === 'ENOENT' ? 'there is no such command' : message}`));
+        resolve(code === 'ENOENT' ? EXIT.notFound : EXIT.notExecutable);
+      });
+      this.#child.once('exit', (code, signal) => {
+        if (this.#hasGroup && !this.#isTerminated) this.signal('SIGTERM');
+        guard?.kill('SIGKILL');
+        resolve(signal === null ? (code ?? 1) : EXIT.bySignal + constants.signals[signal]);
+      });
+    });
+  }
+
+  /** Gives each process one SIGTERM, because many take a second one as the order to exit at once. The caller kills what remains. */
+  async terminate(): Promise<void> {
+    this.#isTerminated = true;
+    const mentionsNpm = /\bnp[mx]\b/.test(this.#child.spawnargs.join(' '));
+    const targets = (mentionsNpm && (await membersBesideNpm(this.#child.pid))) || [this.#target];
+    for (const target of targets) send('SIGTERM', target);
+  }
+
+  signal(signal: NodeJS.Signals): void {
+    // The terminal has sent these to the command too, and a second one would interrupt its clean-up.
+    if (!this.#hasGroup && (signal === 'SIGINT' || signal === 'SIGQUIT')) return;
+    send(signal, this.#target);
+  }
+
+  /** The argument of kill(2); undefined if the command did not start. */
+  get #target(): number | undefined {
+    const { pid } = this.#child;
+    return pid !== undefined && this.#hasGroup ? -pid : pid;
+  }
+
+  /**
+   * Starts a shell that ends the command if this process is killed, which closes the input of the shell.
+   * @param isHidden whether the user cannot see the command, and so would not notice if its shutdown waited for the brokers for ever
+   */
+  #startGuard(isHidden: boolean): ChildProcess | undefined {
+    if (process.platform === 'win32' || this.#target === undefined) return undefined;
+    const force = isHidden ? ` && sleep ${GRACE_S} && kill -s KILL -- ${this.#target}` : '';
+    const script = `read _; kill -s TERM -- ${this.#target}${force}`;
+    // An image without a shell does without the guard.
+    return spawn('/bin/sh', ['-c', script], { stdio: ['pipe', 'ignore', 'ignore'], detached: true }).on(
+      'error',
+      () => {},
+    );
+  }
+}
