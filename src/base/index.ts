@@ -104,3 +104,4 @@ export { folderId, realPath } from './path-identity.ts';
 export { instantText, isInstant } from './instant.ts';
 export type { Terminal } from './terminal.ts';
 export { isReadable, isText } from './text-bytes.ts';
+export { aligned, type Row } from './table.ts';

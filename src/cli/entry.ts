@@ -12,7 +12,7 @@ const SETTLED_MS = 1_000;
 const [, path = '', word = ''] = process.argv;
 const link = basename(path);
 const command = link.startsWith('kafka-') ? link : word;
-const startsBroker = /^(start|run|kafka-server-start(\.sh)?)$/.test(command);
+const startsBroker = /^(start|run(-once)?|kafka-server-start(\.sh)?)$/.test(command);
 
 const folder = join(__dirname, '../chunks');
 const use = startsBroker ? 'start' : /^[a-z-]*/.exec(command)![0];
@@ -36,7 +36,8 @@ function setStartFlags(): void {
   for (const name of ['net', 'child_process', 'cluster', 'dns', 'dns/promises', 'os']) process.getBuiltinModule(name);
   // A broker on disk locks its folder with SQLite, and a test broker has the control API.
   if (!process.argv.some((each) => /^--(memory|on-request)$/.test(each))) process.getBuiltinModule('sqlite');
-  if (process.argv.some((each) => /^(run|--control|--on-request)$/.test(each))) process.getBuiltinModule('http');
+  if (process.argv.some((each) => /^(run(-once)?|--control|--on-request)$/.test(each)))
+    process.getBuiltinModule('http');
   for (const [flag, value] of START_FLAGS) setV8Flag(`${flag}=${value}`);
   // Parallel collection waits for helper threads, which wait for a processor on a busy machine (docs/design/performance.md).
   setV8Flag('--no-parallel-scavenge');
@@ -81,5 +82,5 @@ const { main } = (loader?.require ?? createRequire(join(folder, 'chunk.cjs')))('
 const started = main();
 const settleLater = (): void => void systemClock.after(SETTLED_MS, settle);
 // A start can take seconds on a busy machine, and an earlier cache would stay incomplete. `run` resolves only after its command.
-if (command === 'run') settleLater();
+if (command.startsWith('run')) settleLater();
 else if (startsBroker) void started.then(settleLater);

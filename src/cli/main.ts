@@ -23,6 +23,7 @@ async function programFor(name: string): Promise<Command> {
   if (name === 'status') return program.addCommand((await import('./project/status-command.ts')).statusCommand());
   if (name === 'serve-containers')
     return program.addCommand((await import('./start/containers-command.ts')).containersCommand());
+  if (name === 'run-once') return program.addCommand((await import('./start/run-command.ts')).childRunCommand());
   program.addCommand((await import('./start/start-command.ts')).startCommand());
   if (name === 'start') return program;
   program.addCommand((await import('./start/run-command.ts')).runCommand());
@@ -39,8 +40,8 @@ export async function main(): Promise<void> {
       ['SIGTERM', 143],
     ] as const)
       process.on(signal, () => process.listenerCount(signal) === 1 && process.exit(code));
-  // A broker writes these warnings to its log.
-  if (process.argv[2] !== 'start')
+  // A broker writes these warnings to its log, and `run` has printed them for its child processes.
+  if (!/^(start|run-once)$/.test(process.argv[2] ?? ''))
     for (const warning of unknownVariables(process.env)) console.error(`ottla: ${warning}`);
   if (isDetaching()) return detach();
   if (await startScript()) return;

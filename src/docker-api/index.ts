@@ -8,7 +8,7 @@ import { messageOf, PrivateFolder, systemClock, systemRandom, within } from '../
 import { loadInterpreter } from '../containers/container/index.ts';
 import { checkImages, refuse } from '../containers/image/index.ts';
 import type { ContainersEvent } from '../launch/index.ts';
-import { exitWith, isUserError } from '../process/index.ts';
+import { exitOnUserError } from '../process/index.ts';
 import type { StartOptions } from '../settings/index.ts';
 import { Daemon } from './api/daemon.ts';
 import { findEngine, PROPERTIES_FILE, testcontainersProperties } from './api/engine.ts';
@@ -48,11 +48,7 @@ function socketPath(fixed: string | undefined): string {
 }
 
 /** Prints a `ContainersEvent`, and runs until standard input ends. Standard error then gets the summary. */
-export const serveContainers = (options: ServerOptions): Promise<void> =>
-  serveUntilEnd(options).catch((error: unknown) => {
-    if (!isUserError(error)) throw error;
-    exitWith(error);
-  });
+export const serveContainers = (options: ServerOptions): Promise<void> => serveUntilEnd(options).catch(exitOnUserError);
 
 async function serveUntilEnd(options: ServerOptions): Promise<void> {
   checkImages(options.images);

@@ -20,21 +20,6 @@ export interface ContainersServer {
   readonly stop: () => Promise<void>;
 }
 
-/** These describe the run's own broker, and not its containers. */
-const OF_OWN_BROKER =
-  /^--(brokers|compose|config|contents|data-dir|faults|from|port|properties|secure|sign-in|topics)$/;
-
-/** The variables of the run's broker could override the addresses that a suite gets from its containers, so they need a reason. */
-export function withContainers(options: StartOptions): StartOptions {
-  if (options.containers !== true || options.mode === 'server') return options;
-  const flags = [...(options.givenFlags?.keys() ?? [])].filter((flag) => OF_OWN_BROKER.test(flag));
-  if (flags.length > 0)
-    process.stderr.write(
-      `ottla: only the run's own broker gets ${flags.join(', ')}; a container has its own settings\n`,
-    );
-  return flags.length > 0 || (options.compose ?? options.contents) ? options : { ...options, clientVariables: false };
-}
-
 /**
  * It ends with its input, and so also when this process is killed. Rejects with UnusableConfigError.
  * @param socket the fixed path for a project, whose server has no surrounding run

@@ -4,7 +4,7 @@ export { DEFAULT_PROXY_PORT, listenForCallers, startProxy } from './ending/start
 export { hasContents, readStart, type Start } from './plan/read-start.ts';
 export { clientSettingsOf, listenersOf } from './ending/client-settings.ts';
 export { readyMessage } from './ending/ready-message.ts';
-export { startContainersServer, withContainers, type ContainersEvent } from './containers-server.ts';
+export { startContainersServer, type ContainersEvent } from './containers-server.ts';
 export { launch } from './launch.ts';
 export { serveRequests } from './on-request/serve-requests.ts';
 export { askedInputs, printOverrideFile, readContainerPlan } from './plan/compose-plan.ts';
@@ -12,7 +12,7 @@ export { foldersOnDisk, withPorts, withPortsOf, type Plan } from './plan/plan.ts
 export { signInOf, type Proof, type SignIn, type SignInWishes } from './plan/sign-in.ts';
 export { completeOptions, prepareStart, readStartPlan, type StartPlan } from './plan/start-plan.ts';
 export {
-  addNote,
+  readTestBrokerNotes,
   readTestBrokerReports,
   RUN_VARIABLE,
   surroundingRun,

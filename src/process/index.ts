@@ -1,5 +1,5 @@
 /** The process of a start: its log, its errors, its signals, and the command of the user. */
 export { consoleLogger, LOG_FORMATS, isVerbose, openLog, type LogOptions } from './open-log.ts';
-export { adviceOn, errorLines, exitWith, isUserError, printError } from './print-error.ts';
+export { adviceOn, errorLines, exitOnUserError, exitWith, isUserError, printError } from './print-error.ts';
 export { Stopping, type Stoppable } from './stopping.ts';
 export { UserCommand } from './user-command.ts';

@@ -52,6 +52,12 @@ export function exitWith(error: Error): never {
   process.exit(error.name === 'UnusableConfigError' ? EXIT.misused : EXIT.failed);
 }
 
+/** For `catch`: ends the process for a mistake of the user, and throws any other error again. */
+export function exitOnUserError(error: unknown): never {
+  if (!isUserError(error)) throw error;
+  return exitWith(error);
+}
+
 /** By name, because some belong to higher layers or to parts that load on first use. */
 const USER_ERRORS = [
   'UnusableConfigError',

@@ -28,10 +28,17 @@ async function membersBesideNpm(group: number | undefined): Promise<number[] | u
   return others.length < members.length ? others.map(({ pid }) => pid) : undefined;
 }
 
+export interface CommandOptions {
+  /** Gets the output in place of the terminal; the command then has no input. */
+  readonly onOutput?: (text: string) => void;
+  /** Opens a channel to a command that is Ottla itself: sends `request`, and passes on each message that comes back. */
+  readonly channel?: { readonly request: object; readonly onMessage: (message: unknown) => void };
+}
+
 export class UserCommand {
   /** Resolves to the exit code. */
   readonly ended: Promise<number>;
-  /** Resolves when the command has ended, and so have the processes that write to its `onOutput`. */
+  /** Resolves when the command has ended, and all its output and messages have arrived. */
   readonly closed: Promise<void>;
   readonly #child: ChildProcess;
   /**
@@ -41,11 +48,17 @@ export class UserCommand {
   readonly #hasGroup: boolean;
   #isTerminated = false;
 
-  /** @param onOutput gets the output in place of the terminal; the command then has no input */
-  constructor([program = '', ...args]: readonly string[], env: NodeJS.ProcessEnv, onOutput?: (text: string) => void) {
+  constructor(
+    [program = '', ...args]: readonly string[],
+    env: NodeJS.ProcessEnv,
+    { onOutput, channel }: CommandOptions = {},
+  ) {
     this.#hasGroup = process.platform !== 'win32' && (onOutput !== undefined || !isatty(0));
-    const stdio: StdioOptions = onOutput === undefined ? 'inherit' : ['ignore', 'pipe', 'pipe'];
-    this.#child = spawn(program, args, { env, stdio, detached: this.#hasGroup });
+    const stdio: StdioOptions = onOutput === undefined ? ['inherit', 'inherit', 'inherit'] : ['ignore', 'pipe', 'pipe'];
+    if (channel !== undefined) stdio.push('ipc');
+    this.#child = spawn(program, args, { env, stdio, detached: this.#hasGroup, serialization: 'advanced' });
+    // If the command has ended before it could read the request, its exit code says why.
+    if (channel !== undefined) this.#child.on('message', channel.onMessage).send(channel.request, () => {});
     if (onOutput !== undefined)
       for (const stream of [this.#child.stdout, this.#child.stderr]) stream?.setEncoding('utf8').on('data', onOutput);
     this.closed = new Promise((resolve) => this.#child.once('close', () => resolve()));

@@ -1,14 +1,14 @@
 import { counted } from '../base/index.ts';
 import type { StartOptions } from '../settings/index.ts';
 import { printError } from '../process/index.ts';
-import { type RunningBrokers, addNote, type TestBrokerReport } from '../launch/index.ts';
+import { type RunningBrokers, type TestBrokerReport } from '../launch/index.ts';
 
 const EXIT_FAILED = 1;
 const NO_CLIENT =
   'warning: no Kafka client has connected to the broker. Does the command use the address in KAFKA_BOOTSTRAP_SERVERS, and TLS if the broker has it? (docs/testing/run.md)';
 
-/** For the end of `ottla run`: prints unused rules and a missing client, and what turbulence has done if the command has failed. Returns the exit code. */
-export function reportTurbulence(
+/** Prints unused rules and a missing client, and what turbulence has done if the command has failed. Returns the exit code. */
+export function printClosingReport(
   running: RunningBrokers,
   ofTests: readonly TestBrokerReport[],
   code: number,
@@ -19,8 +19,7 @@ export function reportTurbulence(
   // A cache of test results, or a wrong address, would otherwise make each cell pass.
   const isUntested = cell !== undefined && ofTests.length === 0 && running.hasHadApplications?.() === false;
   if (isUntested)
-    addNote(
-      cell,
+    cell.addNote(
       `no Kafka client has connected${hasHadClients ? ", except Ottla's own commands, which have not written or read a record" : ''}`,
     );
   for (const rule of unusedFaults?.() ?? [])

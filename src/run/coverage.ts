@@ -1,4 +1,4 @@
-/** `ottla run --coverage`. The first process reports for all cells and repetitions. */
+/** `ottla run --coverage`. One report covers all cells and repetitions. */
 import { resolve } from 'node:path';
 import { asError, clearNamedFile, PrivateFolder, writeNamedFile } from '../base/index.ts';
 import { coverageOf, describeCoverage, readCounts } from '../observing/index.ts';

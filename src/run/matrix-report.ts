@@ -1,28 +1,30 @@
 /** The result of a matrix: for the terminal, for a job's summary, and as JUnit's XML. */
-import { constants } from 'node:os';
+import { aligned, appendToNamedFile, clearNamedFile, writeNamedFile } from '../base/index.ts';
 import { junitXml } from '../observing/index.ts';
-import { runMatrix, type CellResult } from './matrix.ts';
-import { settingsOfCell, type Matrix, type StartOptions } from '../settings/index.ts';
-import { aligned } from '../cli/output/table.ts';
-import { appendToNamedFile, clearNamedFile, writeNamedFile } from '../base/index.ts';
+import { settingsOfCell, type Matrix } from '../settings/index.ts';
+import type { CellResult } from './matrix.ts';
 
-export interface MatrixReports {
+export interface MatrixFiles {
   readonly junit?: string;
   readonly summary?: string;
 }
 
-/** Exits with the code of the first cell that fails. @param beforeTable prints what concerns all cells */
-export async function reportMatrix(
-  options: StartOptions & MatrixReports,
+/** Throws FileError before any cell has run. Returns the function that reports, which resolves to the code of the first cell that failed. */
+export function openMatrixReport(
   matrix: Matrix,
-  words: readonly string[],
-  beforeTable: () => void,
-): Promise<never> {
-  const { junit, summary } = options;
+  { junit, summary }: MatrixFiles,
+): (results: readonly CellResult[]) => Promise<number> {
   if (junit !== undefined) clearNamedFile(junit);
   const appendSummary = summary === undefined ? undefined : appendToNamedFile(summary);
-  const { results, received } = await runMatrix(options, matrix, words);
-  beforeTable();
+  return (results) => report(matrix, results, junit, appendSummary);
+}
+
+async function report(
+  matrix: Matrix,
+  results: readonly CellResult[],
+  junit: string | undefined,
+  appendSummary: ((text: string) => void) | undefined,
+): Promise<number> {
   const head = [...matrix.keys(), 'result', 'time'];
   const rows = results.map((each) => [
     ...Object.values(each.cell),
@@ -52,7 +54,7 @@ export async function reportMatrix(
     ...(failed.length === 0 ? [] : [again, ...commands.map((command) => `  ${command}`)]),
   ];
   await new Promise((written) => process.stderr.write(`${lines.join('\n')}\n`, written));
-  return process.exit(received === undefined ? (failed[0]?.code ?? 0) : 128 + constants.signals[received]);
+  return failed[0]?.code ?? 0;
 }
 
 const nameOf = ({ cell }: CellResult): string => settingsOfCell(cell).join(' ');

@@ -1,40 +1,42 @@
 /** `ottla run --repeat` */
-import { diskFileSystem, PrivateFolder, readFileIfThere } from '../base/index.ts';
-import { MAX_TURBULENCE_SEED, type StartOptions } from '../settings/index.ts';
-import { FurtherRuns } from './further-runs.ts';
-import { commandOfCell } from './matrix.ts';
+import { MAX_TURBULENCE_SEED } from '../settings/index.ts';
+import type { ChildRuns, RunRequest, RunResult } from './child-runs.ts';
+import { commandLineOf, type TypedFlag } from './command-line.ts';
+
+/** A run that may happen several times. */
+export interface RepeatedRun extends RunRequest {
+  readonly times: number;
+  readonly typedFlags: readonly TypedFlag[];
+}
 
 const say = (text: string): void => void process.stderr.write(`ottla: ${text}\n`);
 
-/** Runs this command again and again, with consecutive seeds. Exits with the code of the first run that fails. */
-export async function repeatRuns(
-  { turbulence, cell, countsFolder }: StartOptions,
-  times: number,
-  words: readonly string[],
-): Promise<void> {
-  const runs = new FurtherRuns(words, countsFolder);
-  const folder = PrivateFolder.temporary().create().path;
+/** Runs the command with consecutive seeds, and ends with the first run that fails. */
+export async function repeatRun(
+  runs: ChildRuns,
+  { times, typedFlags, ...request }: RepeatedRun,
+): Promise<Omit<RunResult, 'findingKinds'>> {
+  if (times === 1) return runs.run(request);
+  const { flags, words, cell } = request;
+  const notes: string[] = [];
   const withFindings: string[] = [];
   for (let i = 0; i < times; i++) {
-    const seed = turbulence === undefined ? undefined : (turbulence + i) % (MAX_TURBULENCE_SEED + 1);
+    const seed = flags.turbulence === undefined ? undefined : (flags.turbulence + i) % (MAX_TURBULENCE_SEED + 1);
     const name = `run ${i + 1} of ${times}${seed === undefined ? '' : ` with --turbulence ${seed}`}`;
     say(name);
-    const kindsFile = `${folder}/${i}`;
-    const ofSeed = seed === undefined ? [] : ['--turbulence', String(seed)];
-    const code = await runs.run(['--repeat=1', `--finding-kinds-file=${kindsFile}`, ...ofSeed]);
-    const kinds = readFileIfThere(diskFileSystem, kindsFile)?.toString();
-    if (kinds) withFindings.push(`${name}: ${kinds}`);
+    const result = await runs.run({ ...request, flags: { ...flags, ...(seed !== undefined && { turbulence: seed }) } });
+    const { code, findingKinds } = result;
+    notes.push(...result.notes.filter((note) => !notes.includes(note)));
+    if (findingKinds.length > 0) withFindings.push(`${name}: ${findingKinds.join(', ')}`);
     if (code === 0) continue;
     const { received } = runs;
     say(`${name} ${received === undefined ? `failed with the exit code ${code}` : `was ended by ${received}`}`);
-    const command = cell
-      ? commandOfCell(runs, cell.values, seed, ['repeat'])
-      : runs.commandLine(['repeat', 'turbulence'], ofSeed);
-    if (received === undefined) say(`to repeat it: ${command}`);
-    process.exit(code);
+    const onceFlags = typedFlags.filter((flag) => flag.name !== 'repeat');
+    if (received === undefined) say(`to repeat it: ${commandLineOf(onceFlags, { words, cell, seed })}`);
+    return { code, notes };
   }
   if (withFindings.length === 0) say(`all ${times} runs passed`);
   else say(`all ${times} runs passed, but ${withFindings.length} had findings; --fail-on-findings stops at the first:`);
   for (const line of withFindings) say(`  ${line}`);
-  process.exit(0);
+  return { code: 0, notes };
 }

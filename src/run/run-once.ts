@@ -1,4 +1,4 @@
-/** `ottla run`: a start whose ending runs a command of the user. */
+/** One run in this process: a start whose ending runs the command of the user. */
 import type { Listeners } from '../client-settings/index.ts';
 import { PrivateFolder, silentLogger } from '../base/index.ts';
 import { openEvidence, saveEvidence } from './evidence.ts';
@@ -6,7 +6,7 @@ import {
   readyMessage,
   type Start,
   startContainersServer,
-  withContainers,
+  readTestBrokerNotes,
   launch,
   type TestKit,
   readTestBrokerReports,
@@ -15,9 +15,9 @@ import {
   clientSettingsOf,
   listenersOf,
 } from '../launch/index.ts';
-import { reportTurbulence } from './closing-report.ts';
+import { printClosingReport } from './closing-report.ts';
 import type { StartOptions } from '../settings/index.ts';
-import { exitWith, isUserError, isVerbose, Stopping, UserCommand } from '../process/index.ts';
+import { isVerbose, Stopping, UserCommand } from '../process/index.ts';
 import { endFaults, needsFreePorts, runningCompose } from './running-compose.ts';
 import { projectClients } from '../project/index.ts';
 import { clientVariables, withOwnVariables, type ClientSettings } from '../client-settings/index.ts';
@@ -26,17 +26,20 @@ import { withoutGoTestCache } from './go-test-cache.ts';
 /** Variables of the command, which the broker would read as its own configs. */
 const OF_APPLICATION = /^(KAFKA_|SCHEMA_REGISTRY_|CLUSTER_ID$)/;
 
-/** Starts the brokers, runs the command, stops the brokers, and exits with the code of the command. */
-export async function runWithBrokers(start: Start, words: readonly string[], testKit: TestKit): Promise<void> {
-  try {
-    await run(start, words, testKit);
-  } catch (error) {
-    if (!isUserError(error)) throw error;
-    exitWith(error);
-  }
-}
+/** These describe the run's own broker, and not its containers. */
+const OWN_BROKER_FLAG =
+  /^--(brokers|compose|config|contents|data-dir|faults|from|port|properties|secure|sign-in|topics)$/;
 
-async function run(start: Start, words: readonly string[], testKit: TestKit): Promise<void> {
+/**
+ * Starts the brokers, runs the command, stops the brokers, and exits with the code of the command.
+ * @param onFindings gets the kinds of the findings
+ */
+export async function runOnce(
+  start: Start,
+  words: readonly string[],
+  testKit: TestKit,
+  onFindings?: (kinds: readonly string[]) => void,
+): Promise<void> {
   const given = withContainers(start.options);
   if (given.projectPath !== undefined) process.stderr.write(`ottla: Using ${given.projectPath}\n`);
   const inherited = { ...process.env };
@@ -82,15 +85,29 @@ async function run(start: Start, words: readonly string[], testKit: TestKit): Pr
       await containers?.stop();
       const ofTests = await readTestBrokerReports(surrounding.folder);
       if (evidence !== undefined) await saveEvidence(evidence, running);
-      return reportTurbulence(running, ofTests, (await report?.(code, ofTests)) ?? code, options);
+      for (const note of readTestBrokerNotes(surrounding.folder)) options.cell?.addNote(note);
+      const findings = await report?.(code, ofTests);
+      onFindings?.(findings?.kinds ?? []);
+      return printClosingReport(running, ofTests, findings?.code ?? code, options);
     });
   });
+}
+
+/** The variables of the run's broker could override the addresses that a suite gets from its containers, so they need a reason. */
+function withContainers(options: StartOptions): StartOptions {
+  if (options.containers !== true || options.mode === 'server') return options;
+  const flags = [...(options.givenFlags?.keys() ?? [])].filter((flag) => OWN_BROKER_FLAG.test(flag));
+  if (flags.length > 0)
+    process.stderr.write(
+      `ottla: only the run's own broker gets ${flags.join(', ')}; a container has its own settings\n`,
+    );
+  return flags.length > 0 || (options.compose ?? options.contents) ? options : { ...options, clientVariables: false };
 }
 
 /** Its folder gets the reports of the brokers which the command starts. */
 function surroundingOf({ as, strict, turbulence, cell, countsFolder }: StartOptions): SurroundingRun {
   const folder = PrivateFolder.temporary().create().path;
-  return { folder, as, strict, turbulence, cell, countsFolder };
+  return { folder, as, strict, turbulence, cell: cell?.values, countsFolder };
 }
 
 function startCommand(

@@ -17,7 +17,7 @@ import { UnusableConfigError } from '../broker/index.ts';
 import { holdProcess } from '../base/index.ts';
 
 /** These do not concern the brokers. */
-const OF_COMMAND = /^--(no-client-variables|repeat|finding-kinds-file)$/;
+const OF_COMMAND = /^--(no-client-variables|repeat)$/;
 
 const say = (...lines: string[]): void => printError(new Error(lines.join('\n')));
 

@@ -1,30 +1,32 @@
-import type { Start } from '../launch/index.ts';
-import { repeatRuns } from './repeat.ts';
-import { runWithBrokers } from './run-once.ts';
-import { exitWith, isUserError } from '../process/index.ts';
+import type { Start, TestKit } from '../launch/index.ts';
 import type { Matrix } from '../settings/index.ts';
-import { testKit } from '../cli/start/start-command.ts';
+import { ChildRuns } from './child-runs.ts';
+import type { MatrixFiles } from './matrix-report.ts';
+import { runMatrix } from './matrix.ts';
+import { repeatRun, type RepeatedRun } from './repeat.ts';
+import { runOnce } from './run-once.ts';
 
-interface Asked {
+export interface AskedRuns extends RepeatedRun, MatrixFiles {
   readonly matrix: Matrix;
-  readonly repeat?: number;
+  /** The file for the coverage. */
   readonly coverage?: string;
 }
 
-/** Runs the command once, again and again, or in each cell of a matrix. */
-export async function runAsAsked(start: Start, words: readonly string[], asked: Asked): Promise<void> {
-  const { matrix, repeat = 1, coverage: file } = asked;
-  try {
-    const reports = file !== undefined && start.options.countsFolder === undefined;
-    const coverage = reports ? (await import('./coverage.ts')).watchCoverage(file) : undefined;
-    const { options: given } = start;
-    const options = coverage && given.mode !== 'server' ? { ...given, countsFolder: coverage.countsFolder } : given;
-    if (matrix.size > 0)
-      await (await import('./matrix-report.ts')).reportMatrix(options, matrix, words, () => coverage?.report());
-    else if (repeat > 1) await repeatRuns(options, repeat, words);
-    else await runWithBrokers({ ...start, options }, words, testKit);
-  } catch (error) {
-    if (!isUserError(error)) throw error;
-    exitWith(error);
+/** Runs the command once, repeatedly, or in each cell of a matrix, and exits. @param start was read from `asked.flags` */
+export async function runAsAsked(start: Start, asked: AskedRuns, testKit: TestKit): Promise<void> {
+  const { flags, words, times, typedFlags, matrix, coverage: file } = asked;
+  const coverage = file === undefined ? undefined : (await import('./coverage.ts')).watchCoverage(file);
+  const countsFolder = coverage?.countsFolder;
+  if (matrix.size === 0 && times === 1) {
+    const options = start.options.mode === 'server' ? start.options : { ...start.options, countsFolder };
+    return runOnce({ ...start, options }, words, testKit);
   }
+  const runs = new ChildRuns();
+  const run = { flags: { ...flags, countsFolder }, words, times, typedFlags };
+  if (matrix.size === 0) process.exit((await repeatRun(runs, run)).code);
+  const report = (await import('./matrix-report.ts')).openMatrixReport(matrix, asked);
+  const results = await runMatrix(runs, run, matrix);
+  coverage?.report();
+  const code = await report(results);
+  process.exit(runs.signalCode ?? code);
 }

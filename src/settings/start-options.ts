@@ -43,11 +43,11 @@ export type Matrix = ReadonlyMap<string, readonly string[]>;
 /** One value of each axis. */
 export type Cell = Readonly<Record<string, string>>;
 
-/** What a run in a matrix gets from the process that reports all cells. */
+/** The cell of a matrix in which a broker starts. */
 export interface CellOfRun {
   readonly values: Cell;
-  /** Gets a line for each thing that the cell has not tested. */
-  readonly notesFile: string;
+  /** Reports something that the cell has not tested. */
+  readonly addNote: (note: string) => void;
 }
 
 /** The address of the control API, with the token that its requests need. */
@@ -95,8 +95,7 @@ export interface FindingFlags {
   /** Prints each finding instead of one for each kind. */
   readonly allFindings?: true;
   readonly allowFindings?: readonly string[];
-  /** Gets the kinds that were found, for `--repeat`. */
-  readonly findingKindsFile?: string;
+
   readonly findingsJunit?: string;
   /** A file with the findings that do not fail the run. */
   readonly findingsBaseline?: string;
@@ -151,6 +150,8 @@ interface CommonFlags extends ConfigFlags, ConsoleFlags, LogOptions {
   readonly restarted?: true;
   /** Configs that take precedence over `config`, and that `ottla restart` does not repeat. */
   readonly configOnce?: Properties;
+  /** False with `--no-project-file`. */
+  readonly projectFile?: boolean;
   /** The path of the project's file, which is the first of `contents` if it has any. */
   readonly projectPath?: string | undefined;
   /** The values of the flags that the user has set, by their long names. */

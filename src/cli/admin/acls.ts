@@ -2,7 +2,7 @@ import { Command, Option } from 'commander';
 import { aclWarnings } from '../../admin/index.ts';
 import { compareNames, createAcls, deleteAcls, describeAcls, type AclFilter } from '../../client/index.ts';
 import { ACL_WILDCARD, AclOperation, AclPattern, AclPermission, AclResource, type Acl } from '../../metadata/index.ts';
-import type { Row } from '../output/table.ts';
+import type { Row } from '../../base/index.ts';
 import { counted } from '../output/text.ts';
 import { defaultCommand, PREVIEW, type Define } from '../session/action.ts';
 import { listOf, oneOf, repeated, UsageError } from '../session/arguments.ts';

@@ -8,7 +8,7 @@ import {
   type TransactionDescription,
 } from '../../client/index.ts';
 import { planAbort } from '../../admin/index.ts';
-import type { Row } from '../output/table.ts';
+import type { Row } from '../../base/index.ts';
 import { defaultCommand, PREVIEW, type Define } from '../session/action.ts';
 import type { Session } from '../session/session.ts';
 import { emptyListNote } from './empty-list.ts';

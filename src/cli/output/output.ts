@@ -1,6 +1,6 @@
 import { exactJson } from '../../schemas/serde/index.ts';
 import { adviceForChange } from './advice.ts';
-import { aligned, type Row } from './table.ts';
+import { aligned, type Row } from '../../base/index.ts';
 import type { Terminal } from '../../base/index.ts';
 import { printable, printableLines } from './text.ts';
 

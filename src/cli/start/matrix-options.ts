@@ -17,8 +17,6 @@ export const matrixOptions = (): Option[] => [
     '--coverage <file>',
     'write as JSON which APIs, versions and errors the clients have met, and which errors never',
   ),
-  new Option('--cell <json>', 'for the runs of --matrix').argParser((text) => JSON.parse(text) as unknown).hideHelp(),
-  new Option('--counts-folder <folder>', 'for the runs of --matrix and --repeat').hideHelp(),
 ];
 
 function parseAxis(text: string, before: Matrix | false | undefined): Matrix {
@@ -35,7 +33,7 @@ function parseAxis(text: string, before: Matrix | false | undefined): Matrix {
 /** The axes of the flags, and those of the files that no flag sets. Ends the command for flags that do not fit. */
 export function matrixOfRun(command: Command, { options, matrix: ofFiles = new Map() }: Start): Matrix {
   const flags = command.opts<StartFlags & { junit?: string; summary?: string }>();
-  if (flags.cell !== undefined) return new Map();
+
   const ofFlags = [...(flags.matrix || [])];
   for (const [axis, values] of ofFlags)
     if (values.some((value) => value !== (valueOfAxis(flags, axis) ?? value)))

@@ -1,9 +1,11 @@
-import { Command, Option } from 'commander';
+import { Command, type Option } from 'commander';
 import { allowOption, checkKinds } from './finding-options.ts';
 import { groupFlags } from './help-groups.ts';
 import { matrixOfRun, matrixOptions } from './matrix-options.ts';
-import { runAsAsked } from '../../run/index.ts';
-import { startCommand, startOf } from './start-command.ts';
+import { readStart } from '../../launch/index.ts';
+import { exitOnUserError } from '../../process/index.ts';
+import { CHILD_RUN_COMMAND, runAsAsked, serveChildRun, type TypedFlag } from '../../run/index.ts';
+import { flagsOf, startCommand, testKit } from './start-command.ts';
 import { repeatOption } from './turbulence-options.ts';
 
 /** The flags of `start` that have other defaults here. */
@@ -51,9 +53,12 @@ export function runCommand(): Command {
       '--evidence <folder>',
       'write the log, the last requests, the findings and the groups there (docs/testing/ci.md)',
     )
-    .addOption(new Option('--finding-kinds-file <file>', 'for the runs of --repeat').hideHelp())
+
     .addOption(repeatOption());
   for (const option of matrixOptions()) command.addOption(option);
+  const typedFlags: TypedFlag[] = [];
+  for (const name of command.options.map((option) => option.name()))
+    command.on(`option:${name}`, (value?: string | null) => typedFlags.push({ name, value: value ?? undefined }));
   return command.action(async (words: string[]) => {
     // Otherwise a flag such as --secure could take the program as its value.
     if (process.argv.at(-words.length - 1) !== '--')
@@ -62,7 +67,8 @@ export function runCommand(): Command {
           ? `error: ${words[0]} needs a flag of its own, such as --matrix`
           : 'error: write -- before the command: ottla run -- npm test',
       );
-    const start = await startOf(command, 'run');
+    const flags = flagsOf(command);
+    const start = await readStart(flags, 'run', testKit.readContents).catch(exitOnUserError);
     const { options: launched } = start;
     await checkKinds(command, launched.allowFindings);
     const { repeat = 1 } = command.opts<{ repeat?: number }>();
@@ -71,9 +77,13 @@ export function runCommand(): Command {
       command.error(
         'error: with --repeat, --findings-junit needs --fail-on-findings: a later run would overwrite the findings',
       );
-    return runAsAsked(start, words, { ...command.opts(), matrix: matrixOfRun(command, start) });
+    const asked = { ...command.opts(), flags, words, times: repeat, typedFlags, matrix: matrixOfRun(command, start) };
+    return runAsAsked(start, asked, testKit).catch(exitOnUserError);
   });
 }
+
+/** The hidden command of each run of a matrix or of `--repeat`. */
+export const childRunCommand = (): Command => new Command(CHILD_RUN_COMMAND).action(() => serveChildRun(testKit));
 
 function adapted(option: Option): Option {
   option.description = DESCRIPTIONS[option.long ?? ''] ?? option.description;

@@ -8,9 +8,9 @@ import {
   type FlagKind,
   type StartFlags,
 } from '../../settings/index.ts';
-import { launch, MAX_CONTROLLERS, readStart, serveRequests, type Start, type TestKit } from '../../launch/index.ts';
+import { launch, MAX_CONTROLLERS, readStart, serveRequests, type TestKit } from '../../launch/index.ts';
 import { PROJECT_FILE } from '../../project/index.ts';
-import { exitWith, isUserError, LOG_FORMATS } from '../../process/index.ts';
+import { exitOnUserError, LOG_FORMATS } from '../../process/index.ts';
 import { loadContents, readContents, warnOfDifferences } from '../../operations/contents/index.ts';
 import { isAxis, refuseRepeatedFlags } from '../session/repeated-flags.ts';
 import { consoleOptions, parsePort } from './console-options.ts';
@@ -168,7 +168,7 @@ export function startCommand(): Command {
       if (process.argv.length > 4) command.error('error: --on-request takes no other flags: each request has its own');
       return serveRequests({ readFlags, testKit, warnings: unknownVariables(process.env) });
     }
-    const start = await startOf(command, 'start');
+    const start = await readStart(flagsOf(command), 'start', readContents).catch(exitOnUserError);
     // A compose file may refer to them, and its brokers do not read them.
     if (start.options.mode !== 'compose') forgetClientVariables(process.env);
     return launch({ ...start, warnings: [...unknownVariables(process.env), ...start.warnings] }, testKit);
@@ -188,7 +188,7 @@ function readFlags(flags: readonly string[]): StartFlags | undefined {
 }
 
 /** Ends the command if its flags contradict each other. */
-function flagsOf(command: Command): StartFlags {
+export function flagsOf(command: Command): StartFlags {
   const flags = command.opts<StartFlags>();
   // Their variables may be meant for another command.
   const [ofConsole, ofProxy] = ['--console-', '--proxy-'].map((prefix) =>
@@ -211,15 +211,6 @@ function flagsOf(command: Command): StartFlags {
   );
   return { ...flags, givenFlags, ...(control && { control }) };
 }
-
-/** Ends the command if its flags or files cannot be used. */
-export const startOf = (command: Command, caller: 'start' | 'run'): Promise<Start> =>
-  readStart(flagsOf(command), caller, readContents, command.getOptionValue('projectFile') !== false).catch(
-    (error: unknown) => {
-      if (!isUserError(error)) throw error;
-      return exitWith(error);
-    },
-  );
 
 /** `npm start --port 9192` passes on only the number, and Apache Kafka's scripts take the properties file without a flag. */
 function refusalOf(argument: string, isDetached: boolean): string {

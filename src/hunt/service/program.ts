@@ -54,7 +54,11 @@ export class Program implements Life {
 
   constructor(words: readonly string[], variables: NodeJS.ProcessEnv) {
     // Python would keep its output for a pipe in a buffer, which hides the time of a line, and which a kill loses.
-    this.#command = new UserCommand(words, { PYTHONUNBUFFERED: '1', ...variables }, (text) => this.#print(text));
+    this.#command = new UserCommand(
+      words,
+      { PYTHONUNBUFFERED: '1', ...variables },
+      { onOutput: (text) => this.#print(text) },
+    );
     this.ended = this.#command.ended.then((code) => {
       this.endMs = systemClock.elapsed();
       return (this.exitCode = code);

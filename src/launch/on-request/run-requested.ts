@@ -54,7 +54,11 @@ export async function runRequested(requested: Requested): Promise<boolean> {
   if (given === undefined) return true;
   let isReady = false;
   try {
-    const { options, contents, ...start } = await readStart(given, 'start', testKit.readContents, false);
+    const { options, contents, ...start } = await readStart(
+      { ...given, projectFile: false },
+      'start',
+      testKit.readContents,
+    );
     if (!optionsCanShare(options)) return true;
     const { logger, forBroker } = openLog(options, {}, print);
     for (const warning of [...warnings, ...start.warnings]) logger.warn(warning);

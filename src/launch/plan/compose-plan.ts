@@ -28,7 +28,7 @@ import {
   type StartOptions,
 } from '../../settings/index.ts';
 import type { PlanInput } from './plan-input.ts';
-import { exitWith, isUserError } from '../../process/index.ts';
+import { exitOnUserError } from '../../process/index.ts';
 import { completeOptions, readStartPlan, type StartPlan } from './start-plan.ts';
 import { inputsOf, type Inputs } from '../../project/index.ts';
 
@@ -215,8 +215,7 @@ export async function printOverrideFile(files: readonly string[], image: string)
     for (const warning of warnings) process.stderr.write(`ottla: ${warning}\n`);
     process.stdout.write(text);
   } catch (error) {
-    if (!isUserError(error)) throw error;
-    exitWith(error);
+    exitOnUserError(error);
   }
 }
 

@@ -38,16 +38,13 @@ export type ReadContents = (
 export const hasContents = (contents: Contents): boolean =>
   Object.keys(contents).some((name) => !/^(cluster$|matrix$|\$schema$|x-)/.test(name));
 
-/**
- * `ottla start` moves to the root of its project. Rejects with UnusableConfigError or ContentsError.
- * @param readsProjectFile false with `--no-project-file`
- */
+/** `ottla start` moves to the root of its project. Rejects with UnusableConfigError or ContentsError. */
 export async function readStart(
   given: StartFlags,
   caller: Exclude<Caller, 'kit'>,
   readContents: ReadContents,
-  readsProjectFile: boolean,
 ): Promise<Start> {
+  const readsProjectFile = given.projectFile !== false;
   if (given.detach === true) refuseStreams(given);
   const found = (given.startedBy ?? given.image) === undefined ? projectFileOf('.') : undefined;
   const projectPath = readsProjectFile ? found : undefined;

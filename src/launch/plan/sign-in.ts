@@ -166,7 +166,7 @@ type Secrets = Map<string, string>;
 function withAccessKeys(signIn: SignIn, secrets: Secrets, key: string): SignIn {
   // Amazon's libraries read the variables, which have the keys of the surrounding run.
   const { AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret } = process.env;
-  if (surroundingRun()?.cell?.values['sign-in'] === signIn.way && id && secret) secrets.set(id, secret);
+  if (surroundingRun()?.cell?.['sign-in'] === signIn.way && id && secret) secrets.set(id, secret);
   const jaas = jaasText(IAM_MODULE, [
     ...[...secrets].map(([name, text]) => [`user_${name}`, text] as const),
     [PASSWORD_KEY_OPTION, key],

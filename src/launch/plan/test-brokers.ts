@@ -1,9 +1,15 @@
 /** How `ottla run` reaches the brokers that its command starts: a variable has the options, and a folder gets their reports. */
-import { diskFileSystem, holdProcess, PrivateFolder, sleep, systemClock } from '../../base/index.ts';
+import { diskFileSystem, holdProcess, PrivateFolder, readFileIfThere, sleep, systemClock } from '../../base/index.ts';
 import { imitationConfigs } from '../../server/index.ts';
 import type { ClusterSettings } from '../../contents-format/index.ts';
-import { valueOfAxis, withCell, type CellOfRun, type StartFlags, type StartOptions } from '../../settings/index.ts';
-import { basename, dirname } from 'node:path';
+import {
+  valueOfAxis,
+  withCell,
+  type Cell,
+  type CellOfRun,
+  type StartFlags,
+  type StartOptions,
+} from '../../settings/index.ts';
 
 /** Has a `SurroundingRun` as JSON. The packages for other languages do not pass on variables that begin with `OTTLA_`. */
 export const RUN_VARIABLE = 'RUN_BY_OTTLA';
@@ -11,9 +17,10 @@ export const RUN_VARIABLE = 'RUN_BY_OTTLA';
 /** A broker in another process stops only after the process of its test. */
 const END_MS = 5_000;
 const RECHECK_MS = 20;
+const NOTES_FILE = 'notes.txt';
 
 export interface SurroundingRun extends Pick<StartOptions, 'as' | 'strict'> {
-  readonly cell?: StartFlags['cell'];
+  readonly cell?: Cell | undefined;
   readonly countsFolder?: string | undefined;
   readonly folder: string;
   readonly turbulence?: number | undefined;
@@ -49,9 +56,16 @@ export function withOptionsOfRun<Options extends StartOptions>(options: Options)
   };
 }
 
-/** Tells the matrix what a cell has not tested. */
-export const addNote = ({ notesFile }: CellOfRun, note: string): void =>
-  new PrivateFolder(dirname(notesFile)).appendLine(basename(notesFile), note);
+/** The cell of the surrounding run. A test broker can be in any process of the command, so its notes go to the folder of the reports. */
+export function surroundingCell(): CellOfRun | undefined {
+  const run = surroundingRun();
+  return (
+    run?.cell && { values: run.cell, addNote: (note) => new PrivateFolder(run.folder).appendLine(NOTES_FILE, note) }
+  );
+}
+
+export const readTestBrokerNotes = (folder: string): string[] =>
+  readFileIfThere(diskFileSystem, `${folder}/${NOTES_FILE}`)?.toString().trim().split('\n') ?? [];
 
 /** Why a test broker cannot have the value of an axis; undefined if it can. */
 function obstacleTo(flags: StartFlags, axis: string, value: string): string | undefined {
@@ -71,11 +85,11 @@ function obstacleTo(flags: StartFlags, axis: string, value: string): string | un
  * @param isCluster whether the test has asked for a cluster, with or without its size
  */
 export function withCellOfRun(flags: StartFlags, ofFiles: ClusterSettings, isCluster = false): StartFlags {
-  const cell = surroundingRun()?.cell;
+  const cell = surroundingCell();
   if (cell === undefined) return flags;
   const applied = Object.entries(cell.values).filter(([axis, value]) => {
     const obstacle = obstacleTo(flags, axis, value);
-    if (obstacle !== undefined) addNote(cell, `a test's broker has run without ${axis}=${value}, because ${obstacle}`);
+    if (obstacle !== undefined) cell.addNote(`a test's broker has run without ${axis}=${value}, because ${obstacle}`);
     const staysSingle = axis === 'brokers' && value === '1' && !isCluster && ofFiles.brokers === undefined;
     return obstacle === undefined && !staysSingle;
   });

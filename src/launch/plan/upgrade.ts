@@ -1,6 +1,6 @@
 /** A flag, a cell or an edit of `cluster.as` can name a later release than the one for which the files were written. */
 import type { Contents } from '../../contents-format/index.ts';
-import { addNote, surroundingRun } from './test-brokers.ts';
+import { surroundingCell } from './test-brokers.ts';
 import type { StartOptions } from '../../settings/index.ts';
 import type { Logger } from '../../base/index.ts';
 import { removedConfigNotes } from '../../config/index.ts';
@@ -11,7 +11,7 @@ import { removedConfigNotes } from '../../config/index.ts';
  * @param contents are changed
  */
 export function applyUpgrade(
-  { as, config = new Map(), cell = surroundingRun()?.cell }: StartOptions,
+  { as, config = new Map(), cell = surroundingCell() }: StartOptions,
   contents: Contents[],
   logger: Logger,
 ): void {
@@ -29,6 +29,5 @@ export function applyUpgrade(
     if (topics !== undefined) contents[at] = { ...each, topics };
   }
   for (const note of topicNotes) logger.warn(note);
-  if (cell !== undefined)
-    for (const note of [...removedConfigNotes(config.keys(), as), ...topicNotes]) addNote(cell, note);
+  for (const note of [...removedConfigNotes(config.keys(), as), ...topicNotes]) cell?.addNote(note);
 }

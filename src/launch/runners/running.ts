@@ -77,8 +77,11 @@ export interface RunningBrokers extends Pick<Stoppable, 'close'> {
   readonly watchFindings?: (flags: FindingFlags, further?: readonly RunningBrokers[]) => ReportFindings;
 }
 
-/** Prints the findings, with those of the tests' own brokers, and gives the exit code for that of the command. */
-export type ReportFindings = (code: number, ofTests: readonly TestBrokerReport[]) => Promise<number>;
+/** Prints the findings, with those of the tests' own brokers, and gives their kinds and the exit code of the run. */
+export type ReportFindings = (
+  commandCode: number,
+  ofTests: readonly TestBrokerReport[],
+) => Promise<{ readonly code: number; readonly kinds: readonly string[] }>;
 
 /** The modules `test-kit`, `observing`, `contents` and `kafka-scripts`, which are not in lower layers. Each function loads its code on the first call. */
 export interface TestKit {

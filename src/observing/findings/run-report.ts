@@ -82,9 +82,8 @@ export function watchFindings(ofClusters: readonly Findings[], flags: FindingFla
     }
     if (evidence !== undefined)
       new SharedFolder(evidence).write({ 'findings.txt': `${listFindings(archive.report.findings, Infinity)}\n` });
-    if (flags.findingKindsFile !== undefined)
-      writeNamedFile(flags.findingKindsFile, [...new Set(found.map(({ kind }) => kind))].join(', '));
     if (path) writeNamedFile(path, findingsXml(found, allow));
-    return code === 0 && found.length > 0 && fails ? EXIT_FINDINGS : code;
+    const kinds = [...new Set(found.map(({ kind }) => kind))];
+    return { code: code === 0 && found.length > 0 && fails ? EXIT_FINDINGS : code, kinds };
   };
 }

@@ -1,7 +1,7 @@
-import { printable } from './text.ts';
+import { printable } from './printable.ts';
 
 /** A missing or empty value appears as a dash. */
-export type Cell = string | number | boolean | readonly (string | number)[] | null | undefined;
+type Cell = string | number | boolean | readonly (string | number)[] | null | undefined;
 
 /** The cells of a row by their headings. */
 export type Row = Readonly<Record<string, Cell>>;
