@@ -15,6 +15,7 @@ const TEST_FOLDERS: Readonly<Record<string, string>> = {
   launch: 'commands',
   metadata: 'cluster',
   replication: 'cluster',
+  run: 'commands',
   server: 'broker',
   share: 'coordinators',
   transactions: 'coordinators',

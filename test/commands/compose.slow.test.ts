@@ -1,4 +1,4 @@
-/** `--compose`. src/start/compose/read-compose.test.ts has the forms of the file. */
+/** `--compose`. src/containers/compose/read-compose.test.ts has the forms of the file. */
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { once } from 'node:events';

@@ -69,9 +69,9 @@ test.each(['no record is lost', 'without duplicates', 'in order', 'needs the rig
 
 describe('npm run check selects', () => {
   const texts: Record<string, string> = {
-    'src/start/a/beside.test.ts': '',
-    'src/start/b/importing.test.ts': "import { a } from '../a/log.ts';",
-    'src/start/b/other.test.ts': "import { a } from '../a/index.ts';",
+    'src/containers/a/beside.test.ts': '',
+    'src/containers/b/importing.test.ts': "import { a } from '../a/log.ts';",
+    'src/containers/b/other.test.ts': "import { a } from '../a/index.ts';",
     'test/a/whole.test.ts': '',
     'test/b/log.test.ts': '',
     'test/test-kit/clock.test.ts': '',
@@ -82,8 +82,8 @@ describe('npm run check selects', () => {
   };
 
   test.each([
-    ['the tests of a module', 'src/start/a/index.ts', 'beside whole configs-page house-rules'],
-    ['tests by import and by name', 'src/start/a/log.ts', 'beside importing whole log configs-page house-rules'],
+    ['the tests of a module', 'src/containers/a/index.ts', 'beside whole configs-page house-rules'],
+    ['tests by import and by name', 'src/containers/a/log.ts', 'beside importing whole log configs-page house-rules'],
     ['no slow test of a module', 'src/test-kit/assembly/kit.ts', 'clock configs-page house-rules'],
     ['a changed test, also a slow one', 'test/test-kit/controllers.slow.test.ts', 'controllers'],
     ['the checks of a changed page', 'README.md', 'configs-page links'],

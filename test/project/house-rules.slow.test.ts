@@ -11,64 +11,21 @@ import { at, isGlobal, isProperty, parse, type Import, type Source } from './sou
 
 const root = fileURLToPath(new URL('../../src', import.meta.url));
 
-/** Modules by layer. A module imports only from layers with a lower number. */
-const LAYERS: Readonly<Record<string, number>> = {
-  base: 0,
-  wire: 1,
-  http: 1,
-  regex: 1,
-  yaml: 1,
-  'schema-json': 1,
-  'protobuf-files': 1,
-  'object-store': 1,
-  'quorum-store': 1,
-  'remote-segments': 3,
-  config: 2,
-  storage: 2,
-  network: 2,
-  coordinator: 2,
-  metadata: 3,
-  'managed-etcd': 3,
-  authentication: 4,
-  authorization: 4,
-  replication: 4,
-  groups: 5,
-  transactions: 5,
-  client: 5,
-  admin: 6,
-  registry: 6,
-  share: 6,
-  tiered: 6,
-  'new-cluster': 6,
-  restore: 7,
-  serde: 6,
-  input: 7,
-  validation: 7,
-  server: 7,
-  metrics: 7,
-  broker: 8,
-  clone: 8,
-  'readable-records': 8,
-  caller: 8,
-  target: 9,
-  console: 9,
-  proxy: 9,
-  process: 9,
-  settings: 10,
-  clients: 11,
-  image: 11,
-  contents: 11,
-  project: 12,
-  container: 12,
-  compose: 13,
-  'kafka-scripts': 13,
-  launch: 14,
-  observing: 15,
-  'test-kit': 16,
-  hunt: 17,
-  'docker-api': 17,
-  cli: 18,
-};
+/** The folders of the modules, from the top of the picture in the architecture's page to its bottom. */
+const PICTURE = foldersInPicture(readFileSync(join(root, '../docs/design/architecture.md'), 'utf8'));
+
+/** A line without a description groups the indented lines below it. */
+function foldersInPicture(page: string): string[] {
+  const picture = /^src\/\n(.*?)```/ms.exec(page)?.[1] ?? '';
+  let group = '';
+  return [...picture.matchAll(/^ {2}( {2})?(\S+\/)( .*)?$/gm)].flatMap(([, indent, name = '', description]) => {
+    if (indent === undefined) group = name;
+    return description === undefined ? [] : indent === undefined ? name : group + name;
+  });
+}
+
+/** -1 for a file outside the picture. */
+const lineOf = (path: string): number => PICTURE.findIndex((folder) => path.startsWith(folder));
 
 /** Globals that only these modules may use. */
 const GLOBALS: Readonly<Record<string, readonly string[]>> = {
@@ -92,16 +49,13 @@ const BUILTINS: Readonly<Record<string, readonly string[]>> = {
 const FUNCTIONS_OF_BASE = /^(random(Bytes|Int|UUID|Fill|FillSync)|getRandomValues|hrtime)$/;
 
 const noImport =
-  (isWrong: (each: Import, module: string) => boolean): Check =>
+  (isWrong: (each: Import, source: Source) => boolean): Check =>
   (sources) =>
     sources.flatMap((source) =>
       source.imports
-        .filter((each) => isWrong(each, source.module))
+        .filter((each) => isWrong(each, source))
         .map(({ node, target }) => `${at(source, node)} imports ${target}`),
     );
-
-const noImportOfOtherModule = (isWrong: (target: string, module: string) => boolean): Check =>
-  noImport(({ isOwn, target }, module) => isOwn && moduleOf(target) !== module && isWrong(target, module));
 
 interface Edge {
   readonly from: string;
@@ -156,7 +110,7 @@ const WRITES_BROKER_DATA = [
   /^adapters\/managed-etcd\/member-folder\.ts$/,
   /^cli\/(cluster\/damage|recovery\/run-restore)\.ts$/,
   /^operations\/contents\/loading\/load-mark\.ts$/,
-  /^start\/(settings\/folders|project\/wipe|launch\/plan\/retention|image\/image-state)\.ts$/,
+  /^(settings\/folders|project\/wipe|launch\/plan\/retention|containers\/image\/image-state)\.ts$/,
   /^test-kit\/nodes\/node-disk\.ts$/,
 ];
 
@@ -176,14 +130,19 @@ function changesFiles(node: ts.Node): boolean {
 const RULES: readonly Rule[] = [
   ...BASICS_RULES,
   {
-    name: 'every folder is a module with a layer',
-    check: noFile(({ module }) => LAYERS[module] === undefined),
-    violations: [{ 'other/a.ts': '' }, { 'a.ts': '' }, { 'start/index.ts': '' }],
+    name: 'every file is in a folder of the picture',
+    check: noFile(({ path }) => lineOf(path) < 0),
+    violations: [{ 'other/a.ts': '' }, { 'a.ts': '' }, { 'containers/index.ts': '' }, { 'remote/groups/a.ts': '' }],
   },
   {
-    name: 'a module imports only from lower layers',
-    check: noImportOfOtherModule((target, module) => (LAYERS[moduleOf(target)] ?? Infinity) >= (LAYERS[module] ?? -1)),
-    violations: ["import '../cli/index.ts'", "export * from '../transactions/index.ts'", "import('../cli/index.ts')"],
+    name: 'a file imports only from its own line of the picture and from lower lines',
+    check: noImport(({ isOwn, target }, { path }) => isOwn && lineOf(target) < lineOf(path)),
+    violations: [
+      "import '../cli/index.ts'",
+      "export * from '../share/index.ts'",
+      "import('../cli/index.ts')",
+      { 'containers/image/a.ts': "import '../compose/index.ts'" },
+    ],
   },
   {
     name: 'no file imports itself through others',
@@ -200,7 +159,9 @@ const RULES: readonly Rule[] = [
   },
   {
     name: 'another module is imported only through its index.ts',
-    check: noImportOfOtherModule((target) => !target.endsWith('/index.ts')),
+    check: noImport(
+      ({ isOwn, target }, { module }) => isOwn && moduleOf(target) !== module && !target.endsWith('/index.ts'),
+    ),
     violations: ["import '../base/clock.ts'"],
   },
   ...Object.entries(GLOBALS).map(([name, modules]) => ({
@@ -210,7 +171,7 @@ const RULES: readonly Rule[] = [
   })),
   ...Object.entries(BUILTINS).map(([name, modules]) => ({
     name: `${name} is imported in ${modules.join(', ')} only`,
-    check: noImport(({ target }, module) => [target, `node:${target}`].includes(name) && !modules.includes(module)),
+    check: noImport(({ target }, { module }) => [target, `node:${target}`].includes(name) && !modules.includes(module)),
     violations: [`import { a } from '${name}'`, `import('${name}')`, `import a from '${name.replace('node:', '')}'`],
   })),
   {
@@ -276,6 +237,10 @@ const sources = paths
 
 test('the sources are found', () => {
   expect(sources.length).toBeGreaterThan(100);
+});
+
+test('each module of the picture has an entry file', () => {
+  expect(PICTURE.filter((folder) => !existsSync(join(root, folder, 'index.ts')))).toEqual(['cli/']);
 });
 
 describe.each(RULES)('$name', ({ check, violations }) => {

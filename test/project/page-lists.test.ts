@@ -1,7 +1,6 @@
 /** Pages that are written by hand, and list all of something in the source. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { moduleOf } from '../../scripts/modules.ts';
 
 const url = (path: string): URL => new URL(`../../${path}`, import.meta.url);
 const read = (path: string): string => readFileSync(url(path), 'utf8');
@@ -10,10 +9,8 @@ const paths = readdirSync(url('src'), { recursive: true, encoding: 'utf8' })
   .filter((path) => /(?<!\.test|-fixture)\.ts$/.test(path))
   .map((path) => path.replaceAll('\\', '/'));
 const source = paths.map((path) => read(`src/${path}`)).join('\n');
-const modules = [...new Set(paths.map(moduleOf))];
 
 test.each([
-  { page: 'docs/design/architecture.md', what: 'module', names: modules },
   {
     page: 'docs/reference/metrics.md',
     what: 'metric',

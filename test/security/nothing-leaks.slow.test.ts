@@ -145,10 +145,7 @@ const PORTS = {
 } as const;
 
 /** No setting opens these to another machine. */
-const LOOPBACK_PORTS = [
-  'security/authentication/certificates/token-issuer.ts',
-  'start/docker-api/hosted/redpanda-admin.ts',
-];
+const LOOPBACK_PORTS = ['security/authentication/certificates/token-issuer.ts', 'docker-api/hosted/redpanda-admin.ts'];
 
 test('the tables have every HTTP port', () => {
   const source = join(import.meta.dirname, '../../src');
