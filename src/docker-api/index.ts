@@ -75,7 +75,8 @@ async function serveUntilEnd(options: ServerOptions): Promise<void> {
   function serve(exchange: Exchange): void {
     isUsed = true;
     daemon.serve(exchange).catch((error: unknown) => {
-      const [status, message] = [error instanceof DockerError ? error.status : 500, messageOf(error)];
+      const status = error instanceof DockerError ? error.status : 500;
+      const message = messageOf(error);
       if (status === 501 || !(error instanceof DockerError)) summary.add(`Refused: ${message}`);
       if (exchange.response.headersSent) exchange.response.destroy();
       else exchange.send(status, { message });

@@ -69,7 +69,8 @@ export class Step {
     this.#kindOf = kindOf;
     this.config = from.config;
     const { environment } = from;
-    const [image, newestTopicAt] = [environment.image(), environment.newestTopicAt()];
+    const image = environment.image();
+    const newestTopicAt = environment.newestTopicAt();
     this.environment = { random: environment.random, image: () => image, newestTopicAt: () => newestTopicAt };
     this.hard = from.hard;
     this.soft = from.soft;

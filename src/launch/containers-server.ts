@@ -50,16 +50,15 @@ export async function startContainersServer(
   return {
     dockerHost,
     variables: {
-      ...{
-        DOCKER_HOST: dockerHost,
-        DOCKER_CONTEXT: undefined,
-        DOCKER_TLS_VERIFY: undefined,
-        DOCKER_CERT_PATH: undefined,
-      },
+      DOCKER_HOST: dockerHost,
+      DOCKER_CONTEXT: undefined,
+      DOCKER_TLS_VERIFY: undefined,
+      DOCKER_CERT_PATH: undefined,
       // For ottla-switch.
       OTTLA_CONTAINERS: line,
       // A library that runs in a container would look for the ports at its gateway.
-      ...{ TESTCONTAINERS_HOST_OVERRIDE: 'localhost', TESTCONTAINERS_CONNECTION_MODE: 'docker_host' },
+      TESTCONTAINERS_HOST_OVERRIDE: 'localhost',
+      TESTCONTAINERS_CONNECTION_MODE: 'docker_host',
     },
     stop: async () => void (server.stdin.on('error', () => {}).end(), await exited),
   };

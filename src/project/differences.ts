@@ -7,7 +7,8 @@ export const DIGEST = 'sha256:';
 /** One indented line for each of these names whose value differs. No line has a secret. */
 export function differences(running: Inputs, asked: Inputs, names = Object.keys({ ...running, ...asked })): string[] {
   return names.flatMap((name) => {
-    const [before, now] = [running[name], asked[name]];
+    const before = running[name];
+    const now = asked[name];
     if (before === now) return [];
     const shown = (value = ''): string => (value === '' || value.startsWith(DIGEST) ? name : `${name} ${value}`);
     if (before === undefined) return `  it runs without ${shown(now)}`;

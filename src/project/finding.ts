@@ -65,7 +65,8 @@ const isLast = (folder: string): boolean => dirname(folder) === folder || exists
 
 /** The project of exactly this folder, which may be a new one. Undefined if the user has no home folder. */
 export async function projectAt(folder: string, variables: Variables): Promise<Project | undefined> {
-  const [root, path] = [stateFolder(variables), realPath(folder)];
+  const root = stateFolder(variables);
+  const path = realPath(folder);
   if (root === undefined) return undefined;
   const name = `${basename(path).replace(/\W+/g, '-').slice(0, 40)}-${hashOf(`${path} ${folderId(path)}`)}`;
   return (await knownAt(path, knownProjects(variables))) ?? new Project(join(root, name), path);

@@ -13,7 +13,8 @@ export const portsOfService = (service: ProjectService): number[] => [
 
 /** Adds the project that has the port or the data folder to the error of a start. */
 export async function withOccupant(error: Error, { mode, image, port: asked }: StartOptions): Promise<Error> {
-  const [isComposed, isOfFolder] = [mode === 'compose', mode === 'server' && image === undefined && asked !== 0];
+  const isComposed = mode === 'compose';
+  const isOfFolder = mode === 'server' && image === undefined && asked !== 0;
   const port = error instanceof ListenError && error.code === 'EADDRINUSE' ? error.port : undefined;
   const folder =
     error instanceof LogDirectoryError && isFileError(error.cause) && error.cause.code === 'ELOCKED' && error.path;

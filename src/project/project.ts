@@ -153,7 +153,8 @@ export class Project {
 
   /** To test a lock means to take it for a moment, which another process must not mistake for a broker. */
   async #inGate<T>(step: () => T): Promise<T> {
-    const [folder, untilMs] = [join(this.state, 'gate'), systemClock.elapsed() + GATE_MS];
+    const folder = join(this.state, 'gate');
+    const untilMs = systemClock.elapsed() + GATE_MS;
     let gate: DirectoryLock | undefined;
     while ((gate = tryLock(folder)) === undefined && systemClock.elapsed() < untilMs)
       await holdProcess(sleep(systemClock, RETRY_MS));

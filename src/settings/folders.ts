@@ -227,7 +227,8 @@ export function refuseSeparateMetadata(fs: FileSystem, folder: string, metadataF
 function adoptSingleNode(fs: FileSystem, folder: string): void {
   const lock = lockFolder(fs, folder);
   try {
-    const [controller, first] = [join(folder, CONTROLLER), join(folder, brokerFolder(1))];
+    const controller = join(folder, CONTROLLER);
+    const first = join(folder, brokerFolder(1));
     const metadata = join(folder, METADATA_FOLDER);
     // The broker will find no metadata in its folder.
     storeFormerGuards(fs, folder);

@@ -64,7 +64,8 @@ test('a failing partition does not delay the others, and a topic that is created
     partition: 1,
     error: 'NOT_LEADER_OR_FOLLOWER',
   });
-  const [producer, consumer] = [new Producer(stage.client), stage.consumer({ onUnavailable: () => {} })];
+  const producer = new Producer(stage.client);
+  const consumer = stage.consumer({ onUnavailable: () => {} });
   await producer.send(stage.numbered(3));
   expect(sortedValues(await take(consumer, 2))).toEqual([0, 2]);
   await producer.send(stage.numbered(3, 3));

@@ -159,10 +159,8 @@ export const recordChecks: readonly Check[] = [
     async (stage) => {
       const topic = await stage.createTopic({ partitions: 1, configs: { 'max.message.bytes': '300' } });
       const failed: number[] = [];
-      const [stopping, continuing] = [
-        new Producer(stage.client),
-        new Producer(stage.client, { onFailed: (_, tag) => failed.push(tag) }),
-      ];
+      const stopping = new Producer(stage.client);
+      const continuing = new Producer(stage.client, { onFailed: (_, tag) => failed.push(tag) });
       const write = async (producer: Producer, from: number): Promise<void> => {
         await producer.open(topic);
         for (const n of numbers(100))

@@ -207,7 +207,8 @@ describe('a properties file', () => {
 
   test('with a non-ASCII letter in log.dirs causes a warning with the line, and uses the directory that Apache Kafka created', () => {
     const properties = saved(`# folders\nlog.dirs=${folder}/donn\u00e9es\n`);
-    const [utf8, latin1] = [join(folder, 'donn\u00e9es'), join(folder, 'donn\u00c3\u00a9es')];
+    const utf8 = join(folder, 'donn\u00e9es');
+    const latin1 = join(folder, 'donn\u00c3\u00a9es');
     const before = settings({ properties });
     expect(before.config.get('log.dirs')).toEqual([utf8]);
     expect(before.notes).toEqual([expect.stringMatching(/server.properties, line 2: log.dirs .* read as UTF-8/)]);

@@ -127,7 +127,8 @@ describe('start --detach', () => {
   });
 
   test('that fails exits as in the foreground, names the project that has the port, and leaves nothing running', async () => {
-    const [first, second] = [new TestProject(), new TestProject({ 'kafka.yaml': 'topics: [a b]' })];
+    const first = new TestProject();
+    const second = new TestProject({ 'kafka.yaml': 'topics: [a b]' });
     await first.output(START);
     const port = (await first.status()).bootstrapServers.split(':')[1];
     expect(await second.output(`${START} --port ${port}`, 1)).toContain(`the project in ${first.folder} has it`);
@@ -275,7 +276,8 @@ test("a command fails if another cluster answers at an address of the project's"
   const project = new TestProject();
   await using other = await startBroker({ topics: ['orders'] });
   await project.output(START);
-  const [state, path] = [stateOf(project).read(), join(stateOf(project).state, 'record.json')];
+  const state = stateOf(project).read();
+  const path = join(stateOf(project).state, 'record.json');
   const service = { ...state?.service, bootstrapServers: other.bootstrapServers };
   writeFileSync(path, JSON.stringify({ ...state, service }));
   for (const line of ['topics delete orders --execute', 'users set eve'])
@@ -307,7 +309,8 @@ test('the control API of a kept compose cluster deletes nothing, and explain fin
 });
 
 test('the variables of status --env do not lead to the broker that has their port later', async () => {
-  const [first, second] = [new TestProject(), new TestProject()];
+  const first = new TestProject();
+  const second = new TestProject();
   await first.output(START);
   const env = parseEnv(await first.output('status --env')) as Record<string, string>;
   await first.output('topics create orders', 0, { env });
@@ -405,7 +408,8 @@ describe('stop', () => {
   });
 
   test('--wipe leaves a folder that another project uses too', async () => {
-    const [owner, guest] = [new TestProject(), new TestProject()];
+    const owner = new TestProject();
+    const guest = new TestProject();
     for (const project of [owner, guest]) {
       await project.output([...START.split(' '), '--data-dir', owner.path('data')]);
       await project.output('stop');
@@ -415,7 +419,8 @@ describe('stop', () => {
 
   test('names a project whose folder is gone, and ignores a relative XDG_STATE_HOME', async () => {
     const project = new TestProject({ 'gone/a': '' });
-    const [cwd, env] = [project.path('gone'), { HOME: project.folder, XDG_STATE_HOME: 'state' }];
+    const cwd = project.path('gone');
+    const env = { HOME: project.folder, XDG_STATE_HOME: 'state' };
     await project.output(`${START} --memory`, 0, { cwd, env });
     rmSync(cwd, { recursive: true });
     expect(await project.output('status --all', 0, { env })).toContain(`running for ${cwd}\n`);

@@ -85,7 +85,8 @@ test('Live says that records were deleted before it read them', async () => {
 test('Send back tells a letter from an earlier one at its offset', async () => {
   cluster = await startCluster({ brokers: 2, topics: ['orders', 'dead'] });
   const { call } = await consoleFor(cluster.bootstrapServers);
-  const [next, former] = [cluster.brokers[0]!, cluster.brokers[1]!];
+  const next = cluster.brokers[0]!;
+  const former = cluster.brokers[1]!;
   const letter = { value: 'tea', headers: { '__connect.errors.topic': 'orders' } };
   // Only the dead letters lose records.
   const topics = [
@@ -118,7 +119,8 @@ test.each([
 ])('Live and Export continue after %s election with the gaps %j', async (_, gaps, count) => {
   cluster = await startCluster({ brokers: 2, records: { orders: ['kept'] } });
   const { call } = await consoleFor(cluster.bootstrapServers);
-  const [next, former] = [cluster.brokers[0]!, cluster.brokers[1]!];
+  const next = cluster.brokers[0]!;
+  const former = cluster.brokers[1]!;
   await next.stop();
   await cluster.produce('orders', 'at risk');
   const { ranges } = await call('records', QUERY);

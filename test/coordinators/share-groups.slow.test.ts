@@ -150,7 +150,10 @@ describe('sessions', () => {
     };
     const { wire, first } = await withAcquired({ config });
     await produceTo(wire, 'jobs', batchOf(['d']));
-    const [TOPIC, LITERAL, DESCRIBE, ALLOW] = [2, 3, 8, 3];
+    const TOPIC = 2;
+    const LITERAL = 3;
+    const DESCRIBE = 8;
+    const ALLOW = 3;
     const right = { operation: DESCRIBE, permissionType: ALLOW };
     const resource = { resourceType: TOPIC, resourceName: 'jobs', resourcePatternType: LITERAL };
     await wire.request(CreateAcls, 3, { creations: [{ ...resource, principal: 'User:*', host: '*', ...right }] });

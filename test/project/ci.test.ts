@@ -108,7 +108,9 @@ describe('the test files', () => {
   }
 
   test('are either quick or slow, and each module that has tests has quick ones', () => {
-    const [quick, slow, all] = [filesOf('test'), filesOf('test:slow'), filesOf('test:all')];
+    const quick = filesOf('test');
+    const slow = filesOf('test:slow');
+    const all = filesOf('test:all');
     const modulesOf = (paths: readonly string[]): Set<string> =>
       new Set(paths.filter((path) => path.startsWith('src/')).map((path) => moduleOf(path.slice('src/'.length))));
     expect([...quick, ...slow].sort()).toEqual(all);

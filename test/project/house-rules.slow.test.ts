@@ -69,7 +69,8 @@ function circlesIn(all: readonly Edge[]): string[] {
   let edges = all;
   for (let before = Infinity; edges.length < before;) {
     before = edges.length;
-    const [importers, imported] = [new Set(edges.map(({ from }) => from)), new Set(edges.map(({ to }) => to))];
+    const importers = new Set(edges.map(({ from }) => from));
+    const imported = new Set(edges.map(({ to }) => to));
     edges = edges.filter(({ from, to }) => imported.has(from) && importers.has(to));
   }
   return edges.map(({ from, to }) => `${from} imports ${to}`);

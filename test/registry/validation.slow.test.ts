@@ -92,7 +92,8 @@ describe('the check of ids', () => {
     async (name) => {
       const { register, outcome } = await stage({ [name]: 'true' });
       expect(await outcome(framed(1))).toMatch(/id 1 is not registered/);
-      const [own, other] = [await register(SCHEMAS.avro), await register(SCHEMAS.json, 'bills-value')];
+      const own = await register(SCHEMAS.avro);
+      const other = await register(SCHEMAS.json, 'bills-value');
       expect(await outcome({ key: Buffer.from('plain'), value: framed(own, 'not looked at') })).toBe('stored');
       expect(await outcome(null)).toBe('stored');
       expect(await outcome(framed(other))).toMatch(/not registered under orders-value/);

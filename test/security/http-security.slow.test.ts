@@ -196,7 +196,9 @@ describe('with an authorizer, a subject has the rights of its topic', () => {
   /** Sends a request to the registry as this user. */
   const as = (user: string, path: string, method = 'GET', body?: object): Promise<Answer> =>
     send(`${secured.schemaRegistryUrl}${path}`, {
-      ...{ account: `${user}:${user}`, tls: secured.security, method },
+      account: `${user}:${user}`,
+      tls: secured.security,
+      method,
       ...(body && { body }),
     });
 
@@ -220,8 +222,13 @@ describe('with an authorizer, a subject has the rights of its topic', () => {
     const admin = kafka.admin();
     await admin.connect();
     const allow = (user: string, operation: AclOperationTypes, resourceName: string) => ({
-      ...{ principal: `User:${user}`, host: '*', operation, permissionType: AclPermissionTypes.ALLOW },
-      ...{ resourceType: AclResourceTypes.TOPIC, resourceName, resourcePatternType: ResourcePatternTypes.LITERAL },
+      principal: `User:${user}`,
+      host: '*',
+      operation,
+      permissionType: AclPermissionTypes.ALLOW,
+      resourceType: AclResourceTypes.TOPIC,
+      resourceName,
+      resourcePatternType: ResourcePatternTypes.LITERAL,
     });
     await admin.createAcls({
       acl: [
@@ -237,7 +244,8 @@ describe('with an authorizer, a subject has the rights of its topic', () => {
     for (const subject of ['orders-value', 'secrets-value'])
       await send(`${secured.schemaRegistryUrl}/subjects/${subject}/versions`, {
         ...own(secured),
-        ...{ method: 'POST', body: { schema: `{"type":"fixed","name":"a","size":${subject.length}}` } },
+        method: 'POST',
+        body: { schema: `{"type":"fixed","name":"a","size":${subject.length}}` },
       });
   });
 
@@ -330,7 +338,8 @@ describe('with an authorizer, a subject has the rights of its topic', () => {
   });
 
   test('the last id cannot be imported with Write on one topic, and no id follows it', async () => {
-    const [path, body] = ['/subjects/orders-key/versions', { ...STRING, id: 2 ** 31 - 1, version: 1 }];
+    const path = '/subjects/orders-key/versions';
+    const body = { ...STRING, id: 2 ** 31 - 1, version: 1 };
     await as('producer', '/mode/orders-key', 'PUT', { mode: 'IMPORT' });
     expect(await as('producer', path, 'POST', body)).toMatchObject(denied);
     await send(`${secured.schemaRegistryUrl}${path}`, { ...own(secured), method: 'POST', body });
@@ -350,7 +359,9 @@ describe('with an authorizer, a subject has the rights of its topic', () => {
   test('an association requires Write on the topic, and the right to read the subject', async () => {
     const associate = (user: string, subject: string): Promise<Answer> =>
       as(user, '/associations', 'POST', {
-        ...{ resourceName: 'orders', resourceNamespace: 'a', resourceId: 'b' },
+        resourceName: 'orders',
+        resourceNamespace: 'a',
+        resourceId: 'b',
         associations: [{ subject }],
       });
     expect(await associate('consumer', 'orders-value')).toMatchObject(denied);
@@ -364,7 +375,9 @@ describe('with an authorizer, a subject has the rights of its topic', () => {
   test('an association with a schema requires Write on its subject', async () => {
     const schema = { schema: '{"type":"fixed","name":"a","size":9}' };
     const request = (association: object) => ({
-      ...{ resourceName: 'orders', resourceNamespace: 'a', resourceId: 'b' },
+      resourceName: 'orders',
+      resourceNamespace: 'a',
+      resourceId: 'b',
       associations: [{ schema, ...association }],
     });
     const update = (user: string, association: object): Promise<Answer> =>

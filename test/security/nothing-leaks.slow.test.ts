@@ -101,7 +101,8 @@ test.each(['start', 'clone', 'startCluster'])(
 );
 
 test('a restore of a cluster with sign-in starts only with sign-in', async () => {
-  const [store, data] = [newFolder(), newFolder()];
+  const store = newFolder();
+  const data = newFolder();
   const source = await start(store, { security: true, topics: [{ name: 'orders', config: TIERED }] });
   await append(source, 'orders', [0, 1]);
   await until(() => objectsOf(store, 'orders').length > 0);

@@ -128,7 +128,8 @@ async function openRun(flags: string[] = [], variables: NodeJS.ProcessEnv = {}) 
 async function openEngine(hasImage: boolean, more: object = {}) {
   const created: { Image: string; Env?: string[]; HostConfig?: { Binds: string[] } }[] = [];
   async function answer(incoming: IncomingMessage, response: ServerResponse): Promise<unknown> {
-    const [url = '', body] = [incoming.url, await text(incoming)];
+    const url = incoming.url ?? '';
+    const body = await text(incoming);
     if (url.endsWith('/containers/create'))
       return response.writeHead(201).end(`{"Id":"real${created.push(JSON.parse(body) as (typeof created)[number])}"}`);
     if (url.includes('/images/ottla')) return response.writeHead(hasImage ? 200 : 404).end('{}');
@@ -151,7 +152,9 @@ async function openEngine(hasImage: boolean, more: object = {}) {
 
 const KAFKA = { Image: 'apache/kafka:3.9.0', HostConfig: { PortBindings: { '9092/tcp': [] } } };
 const onNetwork = (Image: string, more: object = {}) => ({
-  ...{ Image, HostConfig: { NetworkMode: 'net' }, ...more },
+  Image,
+  HostConfig: { NetworkMode: 'net' },
+  ...more,
   NetworkingConfig: { EndpointsConfig: { net: { Aliases: [Image.includes('/kafka') ? 'kafka' : 'other'] } } },
 });
 

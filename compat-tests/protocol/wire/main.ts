@@ -97,7 +97,8 @@ function unsetOwnFields(value: unknown): void {
 /** Runs Verify.java with these lines, and returns its result for each. */
 function verifyWithKafka(lines: readonly string[]): string[] {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-wire-'));
-  const [input, output] = [join(folder, 'samples.tsv'), join(folder, 'results.tsv')];
+  const input = join(folder, 'samples.tsv');
+  const output = join(folder, 'results.tsv');
   try {
     writeFileSync(input, lines.join(''));
     const java = ['-Xmx1g', '-XX:+UseSerialGC', '-cp', join(libs as string, '*')];
@@ -111,7 +112,8 @@ function verifyWithKafka(lines: readonly string[]): string[] {
 }
 
 function differenceToKafka({ message, version, frame }: Sample, result: string): string | undefined {
-  const [status, text] = [result.slice(0, result.indexOf('\t')), result.slice(result.indexOf('\t') + 1)];
+  const status = result.slice(0, result.indexOf('\t'));
+  const text = result.slice(result.indexOf('\t') + 1);
   if (status !== 'ok') return text;
   const json = JSON.parse(text) as Readonly<Record<string, unknown>>;
   return difference(planFor(message, version), decodeMessage(message, version, frame), json);

@@ -30,7 +30,8 @@ function long(value: bigint): Buffer {
 /** Resolves when a new member of the group hangs in its first record. The result ends it. */
 async function hang(kafka: Kafka, topic: string, sessionTimeout: number): Promise<() => Promise<void>> {
   const consumer = kafka.consumer({ groupId: topic, sessionTimeout, heartbeatInterval: 500, maxWaitTimeInMs: 50 });
-  const [began, ended] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const began = Promise.withResolvers<void>();
+  const ended = Promise.withResolvers<void>();
   await consumer.subscribe({ topic, fromBeginning: true });
   await consumer.run({ autoCommit: false, eachMessage: () => (began.resolve(), ended.promise) });
   await began.promise;

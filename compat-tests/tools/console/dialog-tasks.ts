@@ -120,10 +120,10 @@ export const DIALOG_TASKS: readonly Task[] = [
       await visitor.fill({ 'Reset to': { choose: 'The latest offset' } });
       await visitor.sees('skips 1,234');
       const cell = visitor.dialog.locator('td', { hasText: 'skips 1,234' });
-      const [box, isCut] = [
-        await cell.boundingBox(),
-        await cell.evaluate((td: { scrollWidth: number; clientWidth: number }) => td.scrollWidth > td.clientWidth),
-      ];
+      const box = await cell.boundingBox();
+      const isCut = await cell.evaluate(
+        (td: { scrollWidth: number; clientWidth: number }) => td.scrollWidth > td.clientWidth,
+      );
       assert.deepEqual([box !== null && box.x + box.width <= NARROW.width, isCut], [true, false]);
       await visitor.page.setViewportSize(WIDE);
     },

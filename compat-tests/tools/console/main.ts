@@ -120,7 +120,8 @@ async function threeBrokers(setup: string): Promise<void> {
     'shows the killed broker and the partitions that lack it',
     async ({ visitor, kafka }) => {
       // The internal topics need all three brokers.
-      const [producer, admin] = [kafka.producer({ transactionalId: 'first' }), kafka.admin()];
+      const producer = kafka.producer({ transactionalId: 'first' });
+      const admin = kafka.admin();
       await Promise.all([producer.connect(), admin.connect()]);
       await admin.describeGroups(['first']);
       await Promise.all([producer.disconnect(), admin.disconnect()]);

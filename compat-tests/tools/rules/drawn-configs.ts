@@ -16,7 +16,9 @@ import {
   type TopicConfigName,
 } from '../../../src/config/index.ts';
 
-export const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
+export const MINUTE = 60_000;
+export const HOUR = 3_600_000;
+export const DAY = 86_400_000;
 
 export type Configs = Readonly<Record<string, string>>;
 

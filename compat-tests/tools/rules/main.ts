@@ -173,7 +173,8 @@ const inRun =
   (...options: string[]): Start =>
   async (folder, round) => {
     // The command tells its settings, and ends when the actions have ended.
-    const [told, done] = [join(folder, 'told'), join(folder, 'done')];
+    const told = join(folder, 'told');
+    const done = join(folder, 'done');
     const script = 'echo "$OTTLA_COMMAND_CONFIG" > told.new; mv told.new told; until [ -e done ]; do sleep 0.5; done';
     const running = ottla(folder, `run --user ${SERVICE}`, ...options, '--', 'sh', '-c', script);
     killAtExit(running.child);

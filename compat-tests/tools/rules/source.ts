@@ -10,7 +10,8 @@ export interface Source {
   readonly mechanisms: readonly string[];
 }
 
-export const [LATEST, BEFORE_KAFKA_4] = ['4.4.0', '3.9.1'];
+export const LATEST = '4.4.0';
+export const BEFORE_KAFKA_4 = '3.9.1';
 export const VERSIONS = [LATEST, BEFORE_KAFKA_4, '2.8.2'];
 const MECHANISMS = ['SCRAM-SHA-512', 'PLAIN', 'SCRAM-SHA-256,SCRAM-SHA-512', 'PLAIN,SCRAM-SHA-256'];
 

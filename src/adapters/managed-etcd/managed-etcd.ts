@@ -311,7 +311,9 @@ export class ManagedEtcd implements EtcdServices {
   /** Returns a check for after each look at one run of etcd. etcd starts to respond only when it has found a quorum. */
   #hangCheck(): () => Promise<boolean> {
     const { clock } = this.#options;
-    let [mustRespond, silentMs, lookedAtMs] = [false, 0, clock.elapsed()];
+    let mustRespond = false;
+    let silentMs = 0;
+    let lookedAtMs = clock.elapsed();
     return async () => {
       silentMs = this.#role === 'absent' ? silentMs + Math.min(clock.elapsed() - lookedAtMs, MAX_STEP_MS) : 0;
       lookedAtMs = clock.elapsed();

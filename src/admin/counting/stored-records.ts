@@ -26,7 +26,8 @@ export async function logRanges(client: Client, partitions: readonly PartitionDe
     byPartition(await listOffsets(client, led, at, { timeoutMs: Math.min(client.timeoutMs, OFFSETS_MS) }));
   const [startOf, endOf] = await Promise.all([list('earliest'), list('latest')]);
   return partitions.map(({ topic, partition }) => {
-    const [start, end] = [startOf({ topic, partition }), endOf({ topic, partition })];
+    const start = startOf({ topic, partition });
+    const end = endOf({ topic, partition });
     if (start && end && (start.error ?? end.error) === undefined)
       return { topic, partition, offset: start.offset, end: end.offset, error: undefined };
     const error =

@@ -95,7 +95,9 @@ export async function sendBack(
   const problems: string[] = [];
   const written: SentLetter[] = [];
   const delivered: typeof written = [];
-  const [planned, skipped, repeats] = [new Map<string, number>(), new Map<string, number>(), new Map<string, number>()];
+  const planned = new Map<string, number>();
+  const skipped = new Map<string, number>();
+  const repeats = new Map<string, number>();
   const count = (counts: Map<string, number>, name: string): void => void counts.set(name, (counts.get(name) ?? 0) + 1);
   let refused = 0;
   let hasIncident = false as boolean;

@@ -82,7 +82,8 @@ export class LagWatch {
     for (const each of group.partitions) {
       const old = this.#partitions.get(partitionName(each));
       const { end, committed: { offset, leaderEpoch = -1 } = {} } = each;
-      const [added, advance] = [difference(old?.end, end), difference(old?.offset, offset)];
+      const added = difference(old?.end, end);
+      const advance = difference(old?.offset, offset);
       const wasReset = advance < 0 || (advance > 0 && isReset(hadMembers && hasMembers, leaderEpoch));
       if (advance > 0 && !wasReset && !hadMembers && !hasMembers) this.#outsideCommitMs = atMs;
       // After a reset or a restart, earlier commits say nothing about the pace.
@@ -110,7 +111,11 @@ export class LagWatch {
       const isPolled = same?.standsSinceMs !== undefined && lastMs - same.standsSinceMs >= MIN_WATCH_MS / 2;
       const work = isPolled && same.memberId === each.member?.memberId ? Math.min(same.work, backlog) : backlog;
       states.set(partitionName(each), {
-        ...{ offset, end, commits, reading, blockedMs: same?.blockedMs },
+        offset,
+        end,
+        commits,
+        reading,
+        blockedMs: same?.blockedMs,
         memberId: each.member?.memberId,
         work,
         hasRecalled: same?.hasRecalled === true && same.standsSinceMs !== undefined,
@@ -177,7 +182,8 @@ export class LagWatch {
   /** Offsets advance in bursts, so the rates are those between two commits. Undefined until two were seen. */
   paceOf(partition: TopicPartition): Pace | undefined {
     const commits = this.#partitions.get(partitionName(partition))?.commits ?? [];
-    const [first, last] = [commits[0], commits.at(-1)];
+    const first = commits[0];
+    const last = commits.at(-1);
     if (first === undefined || last === undefined || last.atMs - first.atMs < MIN_WATCH_MS / 3) return undefined;
     const seconds = (last.atMs - first.atMs) / 1000;
     return { produced: (last.end - first.end) / seconds, consumed: (last.offset - first.offset) / seconds };

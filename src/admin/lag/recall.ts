@@ -62,7 +62,8 @@ export async function recall(
   const atCommits = await endsAt(history.commits);
   const pauses = history.commits.flatMap((commit, at) => {
     const earlier = history.commits.slice(0, at).findLastIndex((each) => partitionName(each) === partitionName(commit));
-    const [before, atBefore] = [history.commits[earlier], atCommits[earlier]];
+    const before = history.commits[earlier];
+    const atBefore = atCommits[earlier];
     if (before === undefined || atBefore === undefined || commit.offset < before.offset) return [];
     const waitedAgoMs = atBefore.end > before.offset ? before.agoMs : (atBefore.nextAgoMs ?? before.agoMs);
     const left = Math.max(0, (atCommits[at]?.end ?? 0) - commit.offset);

@@ -86,7 +86,9 @@ export function verdictOf(
 
 /** What was seen of a partition that has no estimate. From outside, a slow consumer and a hung one look the same. */
 function doubtOf(each: ExaminedPartition, watch: LagWatch): string {
-  const [name, standsMs, { records: waiting, isExact }] = [partitionName(each), watch.standsForMs(each), each.unread];
+  const name = partitionName(each);
+  const standsMs = watch.standsForMs(each);
+  const { records: waiting, isExact } = each.unread;
   const records = `${isExact ? '' : 'at most '}${waiting.toLocaleString('en')} ${waiting === 1 ? 'record waits' : 'records wait'}`;
   const text =
     standsMs < 1_000
@@ -114,7 +116,9 @@ function courseOf(group: GroupLag, behind: readonly ExaminedPartition[], watch: 
   const late: (Pace & { readonly name: string; readonly lag: number })[] = [];
   for (const each of behind) {
     if (watch.lagsForMs(each) < commitMs) continue;
-    const [name, lag, pace] = [partitionName(each), each.lag ?? 0, watch.paceOf(each)];
+    const name = partitionName(each);
+    const lag = each.lag ?? 0;
+    const pace = watch.paceOf(each);
     // A short watch has seen no commits, so the age of the record tells whether one is due.
     if (pace === undefined && each.lag !== undefined && isRecent(group, each) && watch.standsForMs(each) < commitMs)
       continue;

@@ -74,10 +74,8 @@ async function apply(client: Client, settings: readonly Setting[]): Promise<void
 
 /** `leftThrottle` finds a throttle only while the topics have their lists, so a rate that remains alone needs its own command. */
 async function restore(client: Client, settings: readonly Setting[]): Promise<void> {
-  const [lists, rates] = [
-    settings.filter(({ type }) => type === 'topic'),
-    settings.filter(({ type }) => type !== 'topic'),
-  ];
+  const lists = settings.filter(({ type }) => type === 'topic');
+  const rates = settings.filter(({ type }) => type !== 'topic');
   const problems: string[] = [];
   const attempt = (part: readonly Setting[], command: string): Promise<unknown> =>
     apply(client, part).catch((error: unknown) =>

@@ -54,7 +54,8 @@ export async function blocksOf(
   return ({ partitions, producerId }) =>
     partitions.map((each) => {
       const producer = producersOf(each)?.producers.find((known) => known.producerId === producerId);
-      const [offset, end] = [producer?.currentTxnStartOffset ?? -1, endOf(each)?.offset];
+      const offset = producer?.currentTxnStartOffset ?? -1;
+      const end = endOf(each)?.offset;
       const records = offset < 0 || end === undefined ? null : Math.max(0, end - offset);
       return { ...each, offset, records, sequence: producer?.lastSequence };
     });

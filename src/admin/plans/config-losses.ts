@@ -124,10 +124,12 @@ const lossOf = (count: RecordCount, text: (records: string) => string): Effect |
 /** What the next check deletes, which can come at any moment of its interval, and when the other records expire. */
 async function retention(examination: Examination, nowMs: number, checkMs: number | undefined): Promise<Effect> {
   const { client, topic, ranges, valueOf, counter } = examination;
-  const [retentionMs, retentionBytes] = [Number(valueOf('retention.ms')), Number(valueOf('retention.bytes'))];
+  const retentionMs = Number(valueOf('retention.ms'));
+  const retentionBytes = Number(valueOf('retention.bytes'));
   const keptAt = async (atMs: number): Promise<number[]> =>
     retentionMs < 0 ? [] : offsetsAt(client, ranges, { timestampMs: atMs - retentionMs }, undefined);
-  const [now, byCheck] = [await keptAt(nowMs), await keptAt(nowMs + (checkMs ?? DEFAULT_CHECK_MS))];
+  const now = await keptAt(nowMs);
+  const byCheck = await keptAt(nowMs + (checkMs ?? DEFAULT_CHECK_MS));
   const bySize = retentionBytes < 0 ? [] : await keptBySize(examination, retentionBytes);
   const lost = ranges.map((range, at) => ({
     ...range,

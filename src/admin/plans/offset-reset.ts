@@ -103,7 +103,8 @@ export async function planOffsetReset(
   const givenOf = byPartition(strategy.to === 'offsets' ? strategy.offsets : timed.filter(({ offset }) => offset >= 0));
   const committedOf = byPartition(committed);
   const plan = chosen.map((each, index) => {
-    const [start, end] = [starts[index]?.offset ?? 0, ends[index]?.offset ?? 0];
+    const start = starts[index]?.offset ?? 0;
+    const end = ends[index]?.offset ?? 0;
     const known = { ...each, start, end, current: committedOf(each)?.offset };
     const requested = requestedOffset(strategy, known, givenOf(each)?.offset);
     const offset = requested ?? end;

@@ -47,7 +47,8 @@ export async function planCopy(
       isolation: 'read_committed',
       onIncident,
     });
-  let [count, largest] = [0, 0];
+  let count = 0;
+  let largest = 0;
   for await (const records of read()) {
     count += records.length;
     largest = records.reduce((most, record) => Math.max(most, bytesOf(deadLetterOf(record, to, reason))), largest);

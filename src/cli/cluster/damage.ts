@@ -65,8 +65,11 @@ export async function acceptLoss(
   const left = execute && here.size > 0 ? await listed() : marks.filter(({ file }) => file === undefined);
   const brokers = [...new Set(left.map(({ broker }) => broker))].sort((one, other) => one - other);
   const losses = [...here.values()].map(({ topic, partition, sizeBytes, file }) => ({
-    ...{ topic, partition, lost: file.note || null },
-    ...{ savedBytes: sizeBytes, path: file.path },
+    topic,
+    partition,
+    lost: file.note || null,
+    savedBytes: sizeBytes,
+    path: file.path,
   }));
   if (execute && here.size === 0 && left.length > 0) session.output.fail('this machine has none of the losses');
   const count = `${losses.length} ${losses.length === 1 ? 'loss' : 'losses'}`;

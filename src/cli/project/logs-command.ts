@@ -36,7 +36,8 @@ async function logs(project: Project | undefined, { follow = false, tail = Infin
     throw new Error('the broker of this project runs in the foreground, so its log is in its terminal');
   if (project === undefined || diskFileSystem.info(project.logPath) === undefined)
     throw new Error('this project has no log; `ottla start --detach` writes one');
-  const [path, older] = [project.logPath, olderPartOf(project.logPath)];
+  const path = project.logPath;
+  const older = olderPartOf(project.logPath);
   const rotation = (): string => JSON.stringify(diskFileSystem.info(older));
   let seen = rotation();
   const current = bytesOf(path, 0);

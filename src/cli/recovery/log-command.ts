@@ -200,7 +200,8 @@ function json(value: unknown): string {
 
 async function verify(folders: string[]): Promise<void> {
   await prepareAll();
-  let [found, unexplained] = [0, 0];
+  let found = 0;
+  let unexplained = 0;
   for (const path of folders.flatMap((each) =>
     [UNFINISHED_CLONE, UNFINISHED_RESTORE].map((name) => join(each, name)),
   )) {

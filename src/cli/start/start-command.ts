@@ -44,7 +44,8 @@ const PARSERS: Readonly<Partial<Record<FlagKind, (text: string, before: never) =
 
 function option(name: ClusterFlagName): Option {
   const { syntax, kind, description } = CLUSTER_FLAGS[name];
-  const [made, parse] = [new Option(syntax, description), PARSERS[kind]];
+  const made = new Option(syntax, description);
+  const parse = PARSERS[kind];
   return parse === undefined ? made : made.argParser<unknown>(parse as (text: string) => unknown);
 }
 

@@ -47,11 +47,13 @@ export function validateGroupConfigs(overrides: Properties, broker: BrokerConfig
   const group = groupConfig(broker, overrides);
   for (const { name, min, max } of groupBounds) {
     const value = group.get(name);
-    const [least, most] = [min && broker.get(min), max && broker.get(max)];
+    const least = min && broker.get(min);
+    const most = max && broker.get(max);
     if (value >= (least ?? -Infinity) && value <= (most ?? Infinity)) continue;
     problems.push({ name, message: `${name} must be ${rangeText(least, most)}` });
   }
-  const [assignor, assignors] = [group.get(STREAMS_ASSIGNOR), streamsAssignorNames(broker)];
+  const assignor = group.get(STREAMS_ASSIGNOR);
+  const assignors = streamsAssignorNames(broker);
   if (assignor !== null && !assignors.includes(assignor)) {
     const message = `${STREAMS_ASSIGNOR} '${assignor}' is not a registered task assignor. Registered assignors are: [${assignors.join(', ')}].`;
     problems.push({ name: STREAMS_ASSIGNOR, message });
@@ -160,7 +162,8 @@ const threadPools = [
 function abruptThreadChanges(current: BrokerConfig, next: BrokerConfig): ConfigProblem[] {
   const problems: ConfigProblem[] = [];
   for (const name of threadPools) {
-    const [before, after] = [current.get(name), next.get(name)];
+    const before = current.get(name);
+    const after = next.get(name);
     if (after <= before * 2 && after >= Math.trunc(before / 2)) continue;
     const limit = after > before ? 'not be greater than double' : 'be at least half';
     const message = `Dynamic thread count update validation failed for ${name}=${after}, value should ${limit} the current value ${before}`;

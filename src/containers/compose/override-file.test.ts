@@ -11,7 +11,8 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 /** The services as Compose would run them with the printed file. compat-tests/platforms/docker runs such files. */
 async function overridden(services: object): Promise<Record<string, Service | undefined>> {
-  const [file, override] = [join(folder, 'compose.yaml'), join(folder, 'ottla.yaml')];
+  const file = join(folder, 'compose.yaml');
+  const override = join(folder, 'ottla.yaml');
   writeFileSync(file, JSON.stringify({ services }));
   writeFileSync(override, (await overrideFile([file], 'ottla:1', {})).text);
   return Object.fromEntries(readProject([file, override], {}).services.map((each) => [each.name, each]));

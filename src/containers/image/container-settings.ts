@@ -82,7 +82,12 @@ export function containerSettings(container: BrokerContainer, options: StartOpti
     ? given
     : gatherConfigs({ ...options, config: new Map() }, environment, listeners.configs).given;
   return {
-    ...{ named, defaults, given, clusterId, topics: topicsToCreate(environment), users: security.scramUsers },
+    named,
+    defaults,
+    given,
+    clusterId,
+    topics: topicsToCreate(environment),
+    users: security.scramUsers,
     advertisesHostName: advertisesHostName(ofContainer),
     notes: { configs: notes, listeners: listeners.notes, security: security.notes },
   };

@@ -57,7 +57,8 @@ export function releaseOf(
 ): { readonly release: string; readonly note?: string } {
   const ofTag = releaseOfTag(container);
   if (ofTag === undefined) {
-    const [release, { tag }] = [hasZooKeeper ? '3.9' : LATEST_RELEASE, partsOf(container.image)];
+    const release = hasZooKeeper ? '3.9' : LATEST_RELEASE;
+    const { tag } = partsOf(container.image);
     const isUnread = !['kafka', 'redpanda'].includes(imageOf(container.image).role) && /^v?\d+\.\d/.test(tag);
     const note = `Ottla does not know which Apache Kafka the tag ${tag} of this image has, and imitates ${release}; --as chooses another`;
     return { release, ...(isUnread && { note }) };

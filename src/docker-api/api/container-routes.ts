@@ -18,7 +18,10 @@ const EXEC = v.object({
   Cmd: v.pipe(v.array(v.string()), v.nonEmpty('no command is given')),
   Env: v.nullish(v.array(v.string()), []),
   WorkingDir: v.nullish(v.string(), ''),
-  ...{ Tty: flag, AttachStdin: flag, AttachStdout: flag, AttachStderr: flag },
+  Tty: flag,
+  AttachStdin: flag,
+  AttachStdout: flag,
+  AttachStderr: flag,
 });
 
 interface Exec extends v.InferOutput<typeof EXEC> {
@@ -140,20 +143,16 @@ export class ContainerRoutes {
     const { container, Cmd, Tty, AttachStdin, AttachStdout, AttachStderr, exitCode } = exec;
     if (action === 'json')
       return exchange.send(200, {
-        ...{
-          ID: id,
-          Running: exec.hasStarted && exitCode === null,
-          ExitCode: exitCode,
-          ContainerID: container.id,
-          Pid: 0,
-        },
-        ...{
-          OpenStdin: AttachStdin,
-          OpenStdout: AttachStdout,
-          OpenStderr: AttachStderr,
-          CanRemove: false,
-          DetachKeys: '',
-        },
+        ID: id,
+        Running: exec.hasStarted && exitCode === null,
+        ExitCode: exitCode,
+        ContainerID: container.id,
+        Pid: 0,
+        OpenStdin: AttachStdin,
+        OpenStdout: AttachStdout,
+        OpenStderr: AttachStderr,
+        CanRemove: false,
+        DetachKeys: '',
         ProcessConfig: { tty: Tty, entrypoint: Cmd[0], arguments: Cmd.slice(1), privileged: false },
       });
     if (action !== 'start') throw new DockerError(501, `Ottla does not have /exec/ID/${action} for its containers`);

@@ -201,7 +201,9 @@ export class Daemon {
 
   async #createInEngine(exchange: Exchange, creation: Creation, name: string, role: Role | undefined): Promise<void> {
     const { socket, kafkaImage, summary } = this.#options;
-    const [engine, image, text] = [this.#engine as Engine, creation.Image, String(exchange.body)];
+    const engine = this.#engine as Engine;
+    const image = creation.Image;
+    const text = String(exchange.body);
     // Ryuk, for one, mounts the socket that its library uses.
     if (text.includes(socket)) exchange.body = Buffer.from(text.replaceAll(socket, engine.socket));
     if (role === 'kafka') {
@@ -231,7 +233,8 @@ export class Daemon {
   }
 
   async #serveContainer(exchange: Exchange, name: string, action: string): Promise<void> {
-    const [container, forwarded] = [this.#find(name), this.#findForwarded(name)];
+    const container = this.#find(name);
+    const forwarded = this.#findForwarded(name);
     if (container !== undefined) {
       if (action === 'start')
         for (const each of this.#forwarded.values()) this.#checkReach(each, each.words, [container]);

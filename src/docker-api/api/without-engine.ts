@@ -21,10 +21,21 @@ const NEW_NETWORK = v.object({ Name: v.string(), Labels: v.nullish(v.record(v.st
 const NEW_VOLUME = v.object({ Name: v.nullish(v.string(), ''), Labels: NEW_NETWORK.entries.Labels });
 
 const networkOf = ({ Name, Labels }: Omit<DockerNetwork, 'Id'>): DockerNetwork => ({
-  ...{ Name, Id: newId(), Created: isoTime(systemClock.now()), Scope: 'local', Driver: 'bridge', EnableIPv6: false },
-  ...{ IPAM: { Driver: 'default', Options: null, Config: [{ Subnet: '127.0.0.0/8', Gateway: GATEWAY }] } },
-  ...{ Internal: false, Attachable: false, Ingress: false, ConfigFrom: { Network: '' }, ConfigOnly: false },
-  ...{ Containers: {}, Options: {}, Labels },
+  Name,
+  Id: newId(),
+  Created: isoTime(systemClock.now()),
+  Scope: 'local',
+  Driver: 'bridge',
+  EnableIPv6: false,
+  IPAM: { Driver: 'default', Options: null, Config: [{ Subnet: '127.0.0.0/8', Gateway: GATEWAY }] },
+  Internal: false,
+  Attachable: false,
+  Ingress: false,
+  ConfigFrom: { Network: '' },
+  ConfigOnly: false,
+  Containers: {},
+  Options: {},
+  Labels,
 });
 
 export class WithoutEngine {
@@ -58,25 +69,33 @@ export class WithoutEngine {
         return exchange.send(200, Buffer.from('OK'), { 'Content-Type': 'text/plain; charset=utf-8' });
       case 'GET /version':
         return exchange.send(200, {
-          ...{ Platform: { Name: 'Ottla' }, Components: [], Version: VERSION, ApiVersion: API_VERSION },
-          ...{ MinAPIVersion: '1.24', Os: 'linux', Arch, KernelVersion: '', GitCommit: '', GoVersion: '' },
+          Platform: { Name: 'Ottla' },
+          Components: [],
+          Version: VERSION,
+          ApiVersion: API_VERSION,
+          MinAPIVersion: '1.24',
+          Os: 'linux',
+          Arch,
+          KernelVersion: '',
+          GitCommit: '',
+          GoVersion: '',
         });
       case 'GET /info':
         return exchange.send(200, {
-          ...{
-            ID: 'ottla',
-            Name: 'ottla',
-            OperatingSystem: 'Ottla',
-            OSType: 'linux',
-            Architecture: Arch,
-            Driver: 'ottla',
-          },
-          ...{ ServerVersion: VERSION, NCPU: availableParallelism(), MemTotal: totalmem(), Labels: [], Runtimes: {} },
-          ...{
-            IndexServerAddress: 'https://index.docker.io/v1/',
-            SecurityOptions: [],
-            Swarm: { LocalNodeState: 'inactive' },
-          },
+          ID: 'ottla',
+          Name: 'ottla',
+          OperatingSystem: 'Ottla',
+          OSType: 'linux',
+          Architecture: Arch,
+          Driver: 'ottla',
+          ServerVersion: VERSION,
+          NCPU: availableParallelism(),
+          MemTotal: totalmem(),
+          Labels: [],
+          Runtimes: {},
+          IndexServerAddress: 'https://index.docker.io/v1/',
+          SecurityOptions: [],
+          Swarm: { LocalNodeState: 'inactive' },
         });
       case 'GET /images/json':
         return exchange.send(200, []);

@@ -35,7 +35,8 @@ export async function unpack({ files }: HostedContainer, folder: string, archive
 /** Resolves to the archive and to the value of Docker's header about the path. Rejects with DockerError. */
 export async function pack(container: HostedContainer, given: string): Promise<{ archive: Buffer; stat: string }> {
   const { files, id } = container;
-  const [root, service] = [posix.resolve('/', given), await container.withFiles()];
+  const root = posix.resolve('/', given);
+  const service = await container.withFiles();
   const info = await files.stat(root).catch(() => {
     throw new DockerError(404, `Could not find the file ${given} in container ${id}`);
   });

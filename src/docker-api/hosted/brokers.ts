@@ -65,8 +65,14 @@ export class Brokers {
   get #flags(): ComposeOptions {
     const { startedBy, as, strict } = this.#options;
     const flags: ComposeOptions = {
-      ...{ mode: 'compose', compose: [], keepsData: false, removesServices: false, memory: true },
-      ...{ metrics: false, schemaRegistry: true, ...(startedBy && { startedBy }) },
+      mode: 'compose',
+      compose: [],
+      keepsData: false,
+      removesServices: false,
+      memory: true,
+      metrics: false,
+      schemaRegistry: true,
+      ...(startedBy && { startedBy }),
       ...(as && { as }),
       ...(strict && { strict }),
     };

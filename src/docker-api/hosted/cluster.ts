@@ -67,7 +67,9 @@ export class Cluster {
       this.running ??= await startNodes(plan, {
         environment: { fs: plan.fs, clock: systemClock, random: systemRandom, ...forBroker },
         stopping: { started: () => {}, closeFirst: () => {}, waitFor: () => {}, isRequested: false },
-        ...{ logger, testKit, startedMs: systemClock.elapsed() },
+        logger,
+        testKit,
+        startedMs: systemClock.elapsed(),
       });
       const { nodes, traffic } = kitOf(this.running);
       traffic.namedTest = container.labels[TEST_LABEL] ?? traffic.namedTest;

@@ -14,8 +14,15 @@ const words = v.nullish(v.union([v.array(v.string()), v.string()]));
 
 export const ENDPOINT = v.nullish(v.object({ Aliases: texts }), {});
 export const CREATION = v.looseObject({
-  ...{ Image: text, Hostname: text, WorkingDir: text, Env: texts, Cmd: words, Entrypoint: words, Tty: flag },
-  ...{ Labels: mapOf(v.string()), ExposedPorts: mapOf(v.unknown()) },
+  Image: text,
+  Hostname: text,
+  WorkingDir: text,
+  Env: texts,
+  Cmd: words,
+  Entrypoint: words,
+  Tty: flag,
+  Labels: mapOf(v.string()),
+  ExposedPorts: mapOf(v.unknown()),
   StopSignal: text,
   StopTimeout: v.nullish(v.number()),
   Shell: texts,
@@ -30,7 +37,12 @@ export const CREATION = v.looseObject({
   ),
   HostConfig: v.nullish(
     v.looseObject({
-      ...{ NetworkMode: text, Binds: texts, Links: texts, ExtraHosts: texts, AutoRemove: flag, PublishAllPorts: flag },
+      NetworkMode: text,
+      Binds: texts,
+      Links: texts,
+      ExtraHosts: texts,
+      AutoRemove: flag,
+      PublishAllPorts: flag,
       RestartPolicy: v.nullish(v.object({ Name: text, MaximumRetryCount: v.nullish(v.number(), 0) }), {}),
       PortBindings: mapOf(v.nullish(v.array(v.object({ HostIp: text, HostPort: text })), [])),
       Mounts: v.nullish(v.array(v.looseObject({ Type: text, Source: text, Target: text })), []),
@@ -94,8 +106,13 @@ export function specOf(creation: Creation, id: string, name: string, image: stri
   const { Hostname, Env, Entrypoint, Cmd, WorkingDir, Healthcheck, Shell, HostConfig } = creation;
   const [kind = 'NONE', ...check] = Healthcheck?.Test ?? [];
   return {
-    ...{ name, image, hostname: Hostname || id.slice(0, 12), environment: variablesOf(Env) },
-    ...{ ports: portsOf(creation, image), mounts: mountsOf(creation), workingFolder: WorkingDir || undefined },
+    name,
+    image,
+    hostname: Hostname || id.slice(0, 12),
+    environment: variablesOf(Env),
+    ports: portsOf(creation, image),
+    mounts: mountsOf(creation),
+    workingFolder: WorkingDir || undefined,
     program: [...wordsOf(Entrypoint).filter(Boolean), ...wordsOf(Cmd)],
     hasEntryPoint: wordsOf(Entrypoint).length > 0,
     healthCheck:

@@ -326,7 +326,8 @@ export class Lifecycle {
     const { life, service, creation, startedMs = 0 } = container;
     if (service.healthCheck === undefined || !creation.Healthcheck) return;
     const { Interval, Timeout, StartPeriod, Retries } = creation.Healthcheck;
-    const [intervalMs, retries] = [Interval / 1e6 || HEALTH.intervalMs, Retries || HEALTH.retries];
+    const intervalMs = Interval / 1e6 || HEALTH.intervalMs;
+    const retries = Retries || HEALTH.retries;
     let healthyMs = startedMs + StartPeriod / 1e6;
     for (await this.settle(container); !life.signal.aborted;) {
       if (container.status !== 'paused') {

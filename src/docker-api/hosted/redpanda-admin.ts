@@ -67,8 +67,15 @@ export async function openRedpandaAdmin(
   }
 
   const http = new HttpListener({
-    ...{ name: "Redpanda's admin API", listener, security, openPaths: ['/', '/v1/status/ready'] },
-    ...{ maxConnections: 100, keepsAlive: true, timeoutMs: 60_000, clock: systemClock, logger: silentLogger },
+    name: "Redpanda's admin API",
+    listener,
+    security,
+    openPaths: ['/', '/v1/status/ready'],
+    maxConnections: 100,
+    keepsAlive: true,
+    timeoutMs: 60_000,
+    clock: systemClock,
+    logger: silentLogger,
     load: () => Promise.resolve((request, { user }) => answer(request, user)),
   });
   container.openPorts.set(target, await http.open());

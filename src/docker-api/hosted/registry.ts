@@ -68,7 +68,8 @@ export async function startRegistry(
     {
       cluster: { image, request: (_, body) => nodes.current.request(CreateTopics, body) },
       access: inProcessTransport(() => nodes.brokers(), THIS_BROKER),
-      ...{ clusterId, config: nodes.first.settings.config },
+      clusterId,
+      config: nodes.first.settings.config,
     },
     { clock: systemClock, random: systemRandom, logger },
   );

@@ -62,7 +62,8 @@ function arm(rule: Rule, { history, relays, isOver, tell }: Stage): Effect {
       return Promise.resolve(planned.map(announcing));
     },
     holdsInput: () => {
-      const [nowMs, lastMs] = [systemClock.elapsed(), relay?.requests.at(-1)?.atMs ?? 0];
+      const nowMs = systemClock.elapsed();
+      const lastMs = relay?.requests.at(-1)?.atMs ?? 0;
       const activeMs = Math.max(lastMs, history.commits.at(-1)?.request.arrivedMs ?? 0);
       const awaitsRetry = brokenMs !== undefined && activeMs < brokenMs && nowMs - brokenMs < QUIET.committed;
       return awaitsRetry || nowMs - Math.max(lastMs, history.deliveries.at(-1)?.atMs ?? 0) < IDLE_MS;

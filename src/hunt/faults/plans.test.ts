@@ -46,7 +46,8 @@ test('each dependency has a run of its own', () => {
 });
 
 const FRAMED = Buffer.of(0, 0, 0, 0, 1, 2);
-const [LOOKUP, REGISTRATION] = ['GET /schemas/ids/1 HTTP/1.1', 'POST /subjects/bills-value/versions HTTP/1.1'];
+const LOOKUP = 'GET /schemas/ids/1 HTTP/1.1';
+const REGISTRATION = 'POST /subjects/bills-value/versions HTTP/1.1';
 const ASSOCIATIONS = 'GET /associations/resources/-/orders HTTP/1.1';
 const LATEST = 'GET /subjects/bills-value/versions/latest HTTP/1.1';
 const NEW_SCHEMA = { topic: 'orders', newSchema: 3 };

@@ -10,10 +10,8 @@ async function lines(
   ports: Readonly<Record<string, number>>,
 ): Promise<string[]> {
   const config = new Map(Object.entries(configs));
-  const [metrics, schemaRegistry] = [
-    config.has('ottla.metrics.listener'),
-    config.has('ottla.schema.registry.listener'),
-  ];
+  const metrics = config.has('ottla.metrics.listener');
+  const schemaRegistry = config.has('ottla.schema.registry.listener');
   const plan = await readStartPlan(
     { mode: 'server', config, metrics, schemaRegistry, memory: true },
     { logger: silentLogger, variables: {} },

@@ -59,7 +59,10 @@ export async function readComposePlan(given: ComposeOptions, input: PlanInput): 
       at === 0
         ? options
         : {
-            ...{ mode, compose, keepsData, removesServices },
+            mode,
+            compose,
+            keepsData,
+            removesServices,
             ...(host && { host }),
             strict,
             countsFolder: options.countsFolder,
@@ -146,7 +149,11 @@ function optionsOf(
   });
   const [only] = brokers;
   return {
-    ...{ control: LOCAL_CONTROL, proxyHost: host, ...others, metrics: true, schemaRegistry: true },
+    control: LOCAL_CONTROL,
+    proxyHost: host,
+    ...others,
+    metrics: true,
+    schemaRegistry: true,
     ...(proxyPort !== undefined && { proxyPort }),
     ...(proxyOrigin !== undefined && { proxyOrigin }),
     ...(only !== undefined && !hasController

@@ -14,8 +14,13 @@ const planOf = (options: Partial<StartOptions & { mode: 'server' }>): Promise<St
   readStartPlan(
     {
       mode: 'server',
-      ...{ host: 'localhost', port: 0, metrics: false, schemaRegistry: false },
-      ...{ dataDir: join(folder, 'data'), secure: join(folder, 'keys'), ...options },
+      host: 'localhost',
+      port: 0,
+      metrics: false,
+      schemaRegistry: false,
+      dataDir: join(folder, 'data'),
+      secure: join(folder, 'keys'),
+      ...options,
     },
     { logger: silentLogger, variables: {} },
   );
@@ -40,7 +45,8 @@ test('the data of a single node stay in place while a cluster is planned', async
 });
 
 test('a start does not replace the keys that another has written since its plan', async () => {
-  const [first, second] = [await planOf({}), await planOf({})];
+  const first = await planOf({});
+  const second = await planOf({});
   prepareStart(first, silentLogger);
   expect(() => prepareStart(second, silentLogger)).toThrow('would overwrite');
 });

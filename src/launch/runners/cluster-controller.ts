@@ -34,7 +34,8 @@ export async function updateMinIsr(
   logger: Logger,
 ): Promise<void> {
   const before = controller.image();
-  const [stored, wanted] = [storedIn(before), String(config.get(MIN_ISR))];
+  const stored = storedIn(before);
+  const wanted = String(config.get(MIN_ISR));
   if (stored === undefined || stored === wanted) return;
   const isOutgrown = brokers.length > previousSize && stored === clusterProperties(previousSize).get(MIN_ISR);
   if (!isOutgrown && options.config?.has(MIN_ISR) !== true) return warnOfLowerMinIsr(before, config, logger);
@@ -44,7 +45,8 @@ export async function updateMinIsr(
 
 /** Warns if the static config asks for more than the stored value gives. */
 export function warnOfLowerMinIsr(image: MetadataImage, config: BrokerConfig, logger: Logger): void {
-  const [stored, wanted] = [storedIn(image), config.get(MIN_ISR)];
+  const stored = storedIn(image);
+  const wanted = config.get(MIN_ISR);
   if (stored === undefined || Number(stored) >= wanted) return;
   logger.warn(
     `${MIN_ISR} is ${stored} instead of ${wanted}, because the cluster has stored that value. To change it: ` +

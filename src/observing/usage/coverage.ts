@@ -96,7 +96,8 @@ function isOldLibrdkafka(software: string): boolean {
 
 /** @param events those of one client */
 function neverMet(api: string, events: Events): Omit<Coverage['neverMet'][number], 'clientId'>[] {
-  const [met, requests] = [errorsIn(events), requestsIn(events)];
+  const met = errorsIn(events);
+  const requests = requestsIn(events);
   return (SURVIVABLE[api] ?? []).flatMap(({ error, since = 0, trait, handled }) => {
     const fitting = requests.filter(
       ({ version, traits }) => version >= since && (trait === undefined || traits?.includes(trait)),

@@ -53,7 +53,8 @@ export async function encodeRecords(
       encoded.push(encodeRecord(record, now, { key, value }));
     }
   } catch (cause) {
-    const [reason, place] = [(cause as Error).message, encoded.length + 1];
+    const reason = (cause as Error).message;
+    const place = encoded.length + 1;
     throw new Error(nameOf ? `${nameOf(place)}: ${reason}` : `${reason} (record ${place} for ${topic})`, { cause });
   }
   return encoded;

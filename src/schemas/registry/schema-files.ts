@@ -151,7 +151,8 @@ export async function readSchemaSet(
   const paths = new Map<string, string>();
 
   function read(name: string, path: string, given: string, importers: readonly string[], isLocal = false): SchemaFile {
-    const [imports, missing] = [new Set<SchemaFile>(), [] as string[]];
+    const imports = new Set<SchemaFile>();
+    const missing = [] as string[];
     let text = given;
     const chain = [...importers, resolve(cwd, path)];
     const { needed = [], optional = [] } = outlineOf(type, text) ?? {};

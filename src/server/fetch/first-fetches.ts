@@ -92,7 +92,8 @@ export class FirstFetches {
   }
 
   #noteRepeat(connection: ConnectionContext, target: FetchTarget): void {
-    const [reading, led] = [this.#readingOf(connection, target), this.#replicas.leader(target.topic, target.partition)];
+    const reading = this.#readingOf(connection, target);
+    const led = this.#replicas.leader(target.topic, target.partition);
     // Every consumer repeats its fetch at the end of a log.
     if (reading === undefined || typeof led === 'number' || target.fetchOffset >= led.log.lastStableOffset) return;
     reading.repeats = reading.repeated === target.fetchOffset ? reading.repeats + 1 : 1;
@@ -100,7 +101,8 @@ export class FirstFetches {
   }
 
   #noteEnding(topic: string, partition: number, { first, hashOf, repeated, repeats }: Reading): void {
-    const [led, reader] = [this.#replicas.leader(topic, partition), hashOf('ended')];
+    const led = this.#replicas.leader(topic, partition);
+    const reader = hashOf('ended');
     const [fetchOffset, count] = repeats < MIN_LAST_REPEATS ? [first.fetchOffset, 1] : [repeated, MIN_ENDINGS];
     if (typeof led === 'number' || fetchOffset >= led.log.lastStableOffset) return;
     const known = this.#endings.get(led.log) ?? [];
@@ -113,7 +115,8 @@ export class FirstFetches {
     if (connection.isClosed || !this.#replicas.hosts(topic, partition)) return;
     const partitions = this.#byTopic.get(topic) ?? new Map<number, Map<ConnectionContext, Reading>>();
     const readers = partitions.get(partition) ?? new Map<ConnectionContext, Reading>();
-    const [id, host] = [clientId ?? '', `/${connection.clientAddress}`];
+    const id = clientId ?? '';
+    const host = `/${connection.clientAddress}`;
     const reading: Reading = {
       first: { reader: readerHash(id, host), fetchOffset },
       hashOf: (sign) => signHash(id, host, sign),

@@ -121,7 +121,8 @@ export class BrokerNode {
 
   /** Starts work if the broker runs. Also resolves when the broker is paused or ends, which stops that work. */
   async whileRunning(work: (broker: Broker, process: NodeProcess) => Promise<void>): Promise<void> {
-    const [broker, process] = [this.#broker, this.#process];
+    const broker = this.#broker;
+    const process = this.#process;
     if (broker === undefined || process === undefined || process.isPaused) return;
     let halted!: () => void;
     const halting = new Promise<void>((done) => this.#onHalted.add((halted = done)));
@@ -157,7 +158,8 @@ export class BrokerNode {
   stop({ handsOver = false, keepsPorts = false } = {}): Promise<void> {
     this.resume();
     return this.#steps.run(async () => {
-      const [broker, process] = [this.#broker, this.#process];
+      const broker = this.#broker;
+      const process = this.#process;
       this.#broker = undefined;
       this.#stopping = broker;
       await broker?.close({ handsOver }).finally(() => (this.#stopping = undefined));
@@ -170,7 +172,8 @@ export class BrokerNode {
   async kill(): Promise<void> {
     this.#kills++;
     if (this.#broker === undefined) await this.finishChanges();
-    const [broker, process] = [this.#broker, this.#process];
+    const broker = this.#broker;
+    const process = this.#process;
     if (process === undefined) return void (await this.#options.reportEnded(this.nodeId));
     if (broker === undefined) return;
     this.#end();

@@ -207,12 +207,10 @@ export class Nodes implements ClusterAccess {
 
   /** Throws if the state is that of other nodes. */
   checkFits({ disks }: SavedNodes): void {
-    const [saved, own] = [
-      [...disks.keys()].join(', '),
-      this.#all()
-        .map(({ nodeId }) => nodeId)
-        .join(', '),
-    ];
+    const saved = [...disks.keys()].join(', ');
+    const own = this.#all()
+      .map(({ nodeId }) => nodeId)
+      .join(', ');
     if (saved !== own)
       throw new Error(`the snapshot has the nodes ${saved}, and cannot be restored on the nodes ${own}`);
   }

@@ -46,7 +46,8 @@ function decoder(target: ClusterAccess): (record: StoredRecord) => Promise<ReadR
   return async (record) => {
     const decoded: ReadRecord['decoded'] = {};
     for (const side of ['key', 'value'] as const) {
-      const [bytes, subject] = [record[side], `${originOf(record)?.topic ?? record.topic}-${side}`];
+      const bytes = record[side];
+      const subject = `${originOf(record)?.topic ?? record.topic}-${side}`;
       try {
         const content =
           bytes === null ? undefined : await serde.decode(bytes, schemaHeaderOf(record.headers, side), subject);

@@ -181,7 +181,8 @@ function confluentWait(call: Call, network: Network): ReturnType<Program> {
 /** Gets only the arguments before the command that it then runs. */
 function waitForPorts(call: Call, network: Network): Promise<Answer> {
   const { args } = call;
-  const [host, port] = [valuesOf(args, '-h', '--host')[0], Number(valuesOf(args, '-p', '--port')[0])];
+  const host = valuesOf(args, '-h', '--host')[0];
+  const port = Number(valuesOf(args, '-p', '--port')[0]);
   const addresses = host === undefined ? args.flatMap((word) => addressIn(word) ?? []) : [{ host, port }];
   const seconds = parseFloat(valuesOf(args, '-t', '--timeout', '-timeout')[0] ?? `${WAIT_S}`) || Infinity;
   return until(call, network, seconds, () => addresses.every((each) => network.listenerAt(each) !== undefined));

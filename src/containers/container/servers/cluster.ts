@@ -118,7 +118,8 @@ export function readCluster(
   if (ofRelease !== undefined) note(notes, first.service, ofRelease);
   const registry = schemaRegistry ? httpService('registry', first, clients, taken, notes, needsRegistry) : undefined;
   const proxy = httpService('proxy', first, clients, taken, notes, false);
-  const [registryPort, proxyPort] = [registry?.port, proxy?.port];
+  const registryPort = registry?.port;
+  const proxyPort = proxy?.port;
   const ofRegistry =
     registry === undefined || registry.service === first.service ? [] : registryConfigsOf(registry.service);
   const brokers = nodes.map((node, at) => {
@@ -161,7 +162,13 @@ export function readCluster(
     ].join('; ');
   };
   return {
-    ...{ brokers, clusterId: first.clusterId, release, registry, registryPort, proxyPort, describe },
+    brokers,
+    clusterId: first.clusterId,
+    release,
+    registry,
+    registryPort,
+    proxyPort,
+    describe,
     proxyOrigins: proxy?.service.environment[HTTP_SERVICES.proxy.prefix + ORIGINS]?.match(/[^\s,]+/g)?.map(originOf),
     topics: nodes.flatMap((each) => each.topics),
     users: nodes.flatMap((each) => [...each.users, ...(each.redpanda?.users ?? [])]),

@@ -23,8 +23,12 @@ const TLS = oneOrMore(
   v.object({ name: text, enabled: text, cert_file: text, key_file: text, require_client_auth: text }),
 );
 const OF_NODE = {
-  ...{ kafka_api: LISTENERS, advertised_kafka_api: LISTENERS, kafka_api_tls: TLS },
-  ...{ admin: LISTENERS, admin_api_tls: TLS, seed_servers: oneOrMore(v.unknown()) },
+  kafka_api: LISTENERS,
+  advertised_kafka_api: LISTENERS,
+  kafka_api_tls: TLS,
+  admin: LISTENERS,
+  admin_api_tls: TLS,
+  seed_servers: oneOrMore(v.unknown()),
 };
 const NODE_FILE = v.looseObject({
   redpanda: v.nullish(v.looseObject(OF_NODE), {}),

@@ -29,7 +29,8 @@ type Variables = ReadonlyMap<string, string>;
 /** Undefined if the statement needs no check. */
 export function arithmeticOf(statement: Statement): Arithmetic | undefined {
   const nodes = nodesOf(statement.pipelines, 'Statement');
-  const [variables, terms] = [variablesOf(nodes), nodes.filter(({ type }) => type === 'ArithmeticExpression')];
+  const variables = variablesOf(nodes);
+  const terms = nodes.filter(({ type }) => type === 'ArithmeticExpression');
   return variables.length + terms.length > 0 ? { variables, terms } : undefined;
 }
 

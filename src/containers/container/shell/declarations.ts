@@ -33,7 +33,9 @@ const assignmentsOf = (variables: readonly Variable[]): Simple => ({
   ...NOTHING,
   name: null,
   assignments: variables.map(({ name, value }) => ({
-    ...{ type: 'Assignment', name, append: false },
+    type: 'Assignment',
+    name,
+    append: false,
     ...(Array.isArray(value) ? { value: null, array: value } : { value, array: null }),
   })),
 });

@@ -134,7 +134,8 @@ class Container {
     const ending =
       /^bash: (.*)\n$/m.exec(stderr.slice(stderr.lastIndexOf('\n', stderr.length - 2) + 1))?.[1] ??
       (this.#lastLine && `its last call was ${this.#lastLine}`);
-    const [skipped, scripts] = [[...this.#skipped], [...this.#scripts]];
+    const skipped = [...this.#skipped];
+    const scripts = [...this.#scripts];
     return { status: exitCode, ending, ...this.#outcome, skipped, scripts, stdout, stderr };
   }
 
@@ -235,7 +236,13 @@ class Container {
     if (!this.#programs.isRehearsal && hasRoundedNumber(args.join(' '))) this.#stop(undefined, TOO_LARGE);
     if (this.#signal.aborted) return SUCCESS;
     const answer = await this.#programs.run({
-      ...{ name, path, args, environment: process.env, input, doubt: this.#doubt, signal: this.#signal },
+      name,
+      path,
+      args,
+      environment: process.env,
+      input,
+      doubt: this.#doubt,
+      signal: this.#signal,
       read: (file) => this.#read(file, process.cwd),
     });
     if (answer === undefined) return this.#unknown('result', `needs the result of ${name}, which Ottla cannot run`);
@@ -312,7 +319,8 @@ class Container {
   }
 
   async #startTimed(ms: number, words: readonly string[], process: Process): Promise<ExecResult> {
-    const [outer, limit] = [this.#signal, new AbortController()];
+    const outer = this.#signal;
+    const limit = new AbortController();
     const signal = (this.#signal = AbortSignal.any([outer, limit.signal]));
     void this.#live?.sleep(ms, signal, false).then(() => limit.abort());
     const result = await this.#start(words, process);
@@ -445,7 +453,10 @@ class Container {
       },
     };
     return new Bash({
-      ...{ fs: this.#files, cwd, env: { ...env, PWD: cwd }, defenseInDepth: false },
+      fs: this.#files,
+      cwd,
+      env: { ...env, PWD: cwd },
+      defenseInDepth: false,
       executionLimits: { ...LIMITS, ...(this.#live && { maxExecutionTimeMs: MAX_SLEEP_MS }) },
       commands: [...UTILITIES, 'echo', 'printf', 'true', 'false'] as CommandName[],
       customCommands: Object.entries(commands).map(([name, run]) =>

@@ -72,7 +72,8 @@ export function xargsCommands(args: readonly string[], input: string): string[][
   const [, skipsEmpty, flag, value = '', rest = ''] =
     /^(-r\0)?(?:-([InL])\0?([^\0]+)\0)?(?!-)(.*)/s.exec(args.map((word) => `${word}\0`).join('')) ?? [];
   const command = rest === '' ? ['echo'] : rest.split('\0').slice(0, -1);
-  const [lines, words] = [input.match(/\S.*/g) ?? [], input.match(/\S+/g) ?? []];
+  const lines = input.match(/\S.*/g) ?? [];
+  const words = input.match(/\S+/g) ?? [];
   if (/["'\\]/.test(input) || (args.length > 0 && rest === '' && flag === undefined)) return undefined;
   if (flag === 'I') return lines.map((line) => command.map((each) => each.split(value).join(line)));
   if (words.length === 0) return skipsEmpty === undefined ? [command] : [];

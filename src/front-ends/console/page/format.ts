@@ -83,7 +83,8 @@ export function time(ms: number): string {
 export function zone(ms = Date.now()): string {
   const east = -new Date(ms).getTimezoneOffset();
   if (!east) return 'UTC';
-  const [hours, minutes] = [Math.floor(Math.abs(east) / 60), Math.round(Math.abs(east) % 60)];
+  const hours = Math.floor(Math.abs(east) / 60);
+  const minutes = Math.round(Math.abs(east) % 60);
   return `UTC${east > 0 ? '+' : '-'}${hours}${minutes === 0 ? '' : `:${String(minutes).padStart(2, '0')}`}`;
 }
 

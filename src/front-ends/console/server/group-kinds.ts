@@ -44,7 +44,10 @@ export function groupOf({ groupId: id, type: kind, state, assignor, members, par
     partitionName,
   );
   return {
-    ...{ id, kind, state, assignor },
+    id,
+    kind,
+    state,
+    assignor,
     members: members.map(memberOf),
     partitions: partitions.map((each) => {
       const { topic, partition, committed, end = null } = each;
@@ -103,6 +106,10 @@ function groupRow(
     state: error === undefined ? state : 'Unavailable',
     members: error === undefined ? members.length : null,
     topics: [...new Set(partitions.map((each) => each.topic))],
-    ...{ lag, atMost, verdict, severity, rank },
+    lag,
+    atMost,
+    verdict,
+    severity,
+    rank,
   };
 }

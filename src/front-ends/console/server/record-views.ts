@@ -74,7 +74,8 @@ function partOf(record: ViewedRecord, part: 'key' | 'value'): Content | null {
 export function rowOf(record: ViewedRecord, stableEnd: number, columns: readonly Column[] = []): RecordRow {
   const { partition, offset, timestampMs, key, value, decodedKey, decodedValue, isAborted, stored = record } = record;
   const fields = columns.map(({ cell }) => cell(record)).map((text) => (text === null ? null : startOf(text)));
-  const [origin, reason] = [originOf(record), reasonOf(record)];
+  const origin = originOf(record);
+  const reason = reasonOf(record);
   return {
     partition,
     offset,

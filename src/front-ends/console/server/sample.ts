@@ -58,7 +58,8 @@ export async function measureTopics(
     const offsetOf = byPartition(listed.filter(({ error }) => error === undefined));
     return (partition) => offsetOf(partition)?.offset ?? null;
   };
-  const [startOf, endOf] = [await list('earliest'), await list('latest')];
+  const startOf = await list('earliest');
+  const endOf = await list('latest');
   const sizes = new Map<string, number>();
   for (const { nodeId, replicas } of directories ?? [])
     for (const replica of replicas)

@@ -80,7 +80,8 @@ export class Sampler {
   /** Not a part of the samples, because a controller that does not answer would delay them. */
   health(): Promise<Health> {
     const partitions = this.#last?.topics.reduce((sum, topic) => sum + topic.partitions.length, 0) ?? 0;
-    const [examined, sample] = [this.#examined, this.#last];
+    const examined = this.#examined;
+    const sample = this.#last;
     // A large cluster is examined once for each sample. With 9,000 partitions, that halves the CPU time of the overview.
     if (
       partitions > MANY_PARTITIONS &&
@@ -158,7 +159,8 @@ export class Sampler {
 
   #take(): Promise<Sample> {
     const { clock } = this.#client;
-    const [beganMs, changes] = [clock.elapsed(), this.#changes];
+    const beganMs = clock.elapsed();
+    const changes = this.#changes;
     return (this.#taking ??= takeSample(this.#client, this.counter)
       .then(async (sample) => {
         if (changes !== this.#changes) return sample;

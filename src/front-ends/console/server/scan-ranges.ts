@@ -83,7 +83,8 @@ async function keptEnds(
   const resultOf = new Map(elected.map(({ partition }, at) => [partition, results[at]]));
   const kept = new Map<number, number>();
   for (const { partition, offset: logEnd } of ends) {
-    const [range, result] = [earlier.get(partition), resultOf.get(partition)];
+    const range = earlier.get(partition);
+    const result = resultOf.get(partition);
     if (range === undefined) continue;
     if (isKafkaError(result)) throw result;
     const end = Math.min(range.end, logEnd, result === undefined || result.endOffset < 0 ? Infinity : result.endOffset);

@@ -62,7 +62,8 @@ async function unnamedCluster(
   connect: (servers: string) => Promise<Client>,
   isChange: boolean,
 ): Promise<Client> {
-  const [flag, { env }] = ['--bootstrap-server', session.terminal];
+  const flag = '--bootstrap-server';
+  const { env } = session.terminal;
   try {
     const own = await ownCluster(session.terminal.cwd(), env, flag);
     const client = await connect(own?.service.bootstrapServers || DEFAULT_BROKER);

@@ -30,7 +30,8 @@ export async function driftOf(
   all: readonly Contents[],
 ): Promise<{ readonly drift: Difference[]; readonly uncompared: string[] }> {
   const file = clusterOf(all);
-  const [drift, uncompared] = [[] as Difference[], [] as string[]];
+  const drift = [] as Difference[];
+  const uncompared = [] as string[];
   if ((file.as ?? file.brokers ?? file.secure ?? file.signIn ?? file.acls ?? file.config) === undefined)
     return { drift, uncompared };
   const { client } = source;

@@ -38,7 +38,8 @@ const AUTO_CREATE = 'auto.create.topics.enable';
 const OF_CLUSTER = [DEFAULT_SCHEMAS_TOPIC, SENT_BACK_TOPIC, '__remote_log_metadata'];
 
 export async function exportCluster(source: SchemaSource & RulesSource, options: ExportOptions): Promise<Exported> {
-  const [{ client, note }, { isJson }] = [source, options];
+  const { client, note } = source;
+  const { isJson } = options;
   const described = allSucceeded(await describeTopics(client));
   const topics = described.filter(({ name, isInternal }) => !isInternal && !OF_CLUSTER.includes(name));
   const limit = isJson ? MAX_JSON_BYTES : MAX_YAML_BYTES;

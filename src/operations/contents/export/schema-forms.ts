@@ -53,7 +53,8 @@ export class SchemaForms {
       (configs[`redpanda.${part}.schema.id.validation`] ?? configs[`confluent.${part}.schema.validation`]) === 'true';
     const checksContent = (configs['ottla.schema.content.validation'] as string | undefined)?.includes(part) === true;
     if (bytes === null || !(needsId || checksContent)) return true;
-    const [usedIn, decoded] = [`${topic}-${part}`, await this.#decoded(record, part)];
+    const usedIn = `${topic}-${part}`;
+    const decoded = await this.#decoded(record, part);
     if (decoded === undefined)
       return !needsId && (await this.#encoded({ subject: usedIn }, undefined, bytes)) !== undefined;
     const { schemaId: id, json, message } = decoded;

@@ -82,7 +82,9 @@ async function* readRecordFile(
   };
   const ids = idCheckOf(target, topic);
   let line: number | undefined;
-  let [count, malformed, firstMalformed] = [0, 0, 0];
+  let count = 0;
+  let malformed = 0;
+  let firstMalformed = 0;
   let stray: string[] = [];
   try {
     const parts = { key: await partOf(keySchema, 'key'), value: await partOf(schema, 'value') };

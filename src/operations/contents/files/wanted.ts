@@ -39,7 +39,8 @@ export function wantedBy(all: readonly Contents[]): Wanted {
   for (const given of all.flatMap(({ topics = [], records = {} }) => [...topics, ...Object.keys(records)])) {
     const { name, partitions, replicationFactor, config }: Exclude<DeclaredTopic, string> =
       typeof given === 'string' ? { name: given } : given;
-    const [what, earlier] = [`the topic ${name}`, topics.get(name)];
+    const what = `the topic ${name}`;
+    const earlier = topics.get(name);
     if (replicationFactor === 0) throw new Error(`the replicationFactor of ${what} must be at least 1`);
     topics.set(name, {
       ...joined(what, earlier, { name, partitions: stated(partitions), replicationFactor: stated(replicationFactor) }),

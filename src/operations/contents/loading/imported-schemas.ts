@@ -64,7 +64,8 @@ export async function importVersions(
   const numbered = entries.filter(({ id, version }) => (id ?? version) !== undefined);
   if (numbered.length === 0) return false;
   const registry = registryOf(target);
-  const [path, mode] = [subjectPath(subject), `/mode/${encodeURIComponent(subject)}`];
+  const path = subjectPath(subject);
+  const mode = `/mode/${encodeURIComponent(subject)}`;
   await registry.request('PUT', `${mode}?force=true`, { mode: 'IMPORT' });
   try {
     for (const entry of numbered) {

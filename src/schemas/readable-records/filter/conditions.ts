@@ -136,7 +136,8 @@ export function comparison(subject: Subject, operator: Operator, operand: Operan
     ? undefined
     : mayPass(subject, (value) => isAlike(value, false) || passes(value) !== false, needed);
   // The record of the last test, and its value that could not be compared.
-  let [tested, misfit]: [ShownRecord?, unknown?] = [];
+  let tested: ShownRecord | undefined;
+  let misfit: unknown;
   const test: Test = (record) => {
     tested = record;
     misfit = undefined;
@@ -208,7 +209,8 @@ function alikeTo({ text, isQuoted }: Operand): (value: unknown, isDecoded: boole
 
 /** Returns the sign of a text minus this one. Two times are compared as instants, so `12:00:00` equals `12:00:00.000`. */
 function comparingToText(text: string): (value: string) => number {
-  const [time, isDated] = [nanosecondsOf(text), DATE.test(text)];
+  const time = nanosecondsOf(text);
+  const isDated = DATE.test(text);
   return (value) => {
     const own = time !== undefined && DATE.test(value) === isDated ? nanosecondsOf(value) : undefined;
     if (own !== undefined && time !== undefined) return Number(own - time);
@@ -217,8 +219,10 @@ function comparingToText(text: string): (value: string) => number {
 }
 
 function equalTo(wanted: string): Passes {
-  const [isNumber, isTime] = [NUMBER.test(wanted), TIME.test(wanted)];
-  const [compare, compareText] = [comparingTo(wanted), comparingToText(wanted)];
+  const isNumber = NUMBER.test(wanted);
+  const isTime = TIME.test(wanted);
+  const compare = comparingTo(wanted);
+  const compareText = comparingToText(wanted);
   return (value) => {
     if (typeof value === 'string') return isNumber && TIME.test(value) ? undefined : compareText(value) === 0;
     // Such as a google.type.Date.
@@ -232,7 +236,8 @@ function ordered(operator: Operator, { text, isQuoted }: Operand): Passes {
   const isNumber = NUMBER.test(text);
   if (!isNumber && !isQuoted && !DATE.test(text) && nanosecondsOf(text) === undefined)
     throw new FilterError(`${operator} needs a number, a date, a time or text in quotes, and ${text} is none of them`);
-  const [compare, compareText] = [comparingTo(text), comparingToText(text)];
+  const compare = comparingTo(text);
+  const compareText = comparingToText(text);
   const isTimeOfDay = !isQuoted && !isNumber && !DATE.test(text);
   const signOf = (value: unknown): number | undefined => {
     if (typeof value !== 'string') return isNumber ? compare(value) : undefined;

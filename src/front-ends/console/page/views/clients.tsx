@@ -87,7 +87,8 @@ function Facts({ clients }: { readonly clients: readonly ClientRow[] }): JSX.Ele
 
 export function ClientsPage(): JSX.Element {
   const clients = useCall('clients', {}, LIVE_MS);
-  const [matches, { query }] = [useFilter(), useRoute()];
+  const matches = useFilter();
+  const { query } = useRoute();
   const gap = useGap('clientsGap');
   const { hasFindings, hasControl } = useCall('status', {}).data ?? {};
   const shown = (clients.data ?? []).filter(

@@ -74,7 +74,8 @@ export function Configs(owner: ConfigOwner & SameTopic): JSX.Element {
   const { type, name } = owner;
   const configs = useCall('configs', { type, name }, SLOW_MS);
   const mayChange = useAllowed(type === 'broker' ? 'cluster' : type, name)('planConfig');
-  const [matches, isChangedOnly] = [useFilter(), useRoute().query['changed'] !== undefined];
+  const matches = useFilter();
+  const isChangedOnly = useRoute().query['changed'] !== undefined;
   return (
     <>
       <div class="toolbar">

@@ -46,7 +46,8 @@ function Export({ query }: { readonly query: RecordQuery }): JSX.Element {
     const parts: Blob[] = [];
     const gaps = new Set<string>();
     const notes = new Set<string>();
-    let [count, total] = [0, 0];
+    let count = 0;
+    let total = 0;
     const later = new LaterPasses();
     let pass: readonly Range[] | undefined;
     let incarnation: string | undefined;

@@ -71,7 +71,9 @@ export const accessCalls: Handlers<
 
   acls: async ({ client }) =>
     (await describeAcls(client).catch(withAdvice)).map(({ principal, host, resourceName, ...acl }) => ({
-      ...{ principal, host, resourceName },
+      principal,
+      host,
+      resourceName,
       resourceType: nameOf(AclResource, acl.resourceType),
       pattern: nameOf(AclPattern, acl.patternType),
       operation: nameOf(AclOperation, acl.operation),

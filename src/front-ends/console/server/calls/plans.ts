@@ -90,7 +90,8 @@ export const planCalls: Handlers<keyof PlanCalls | 'confirm'> = {
 
   planDeleteSubject: (session, input) =>
     session.plans.plan(async () => {
-      const [registry, subject] = [await session.registry(), input.subject];
+      const registry = await session.registry();
+      const subject = input.subject;
       const versions = await registry.request<number[]>('GET', `${pathOf(subject)}/versions`);
       const effects = [`This deletes ${counted(versions.length, 'version')}. Records with their ids stay readable.`];
       return {

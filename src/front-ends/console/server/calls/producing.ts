@@ -62,15 +62,14 @@ export const producingCalls: Handlers<'produce' | 'importStep'> = {
 
   async produce(session, input) {
     const client = session.actionClient;
-    const [topic, schemas] = [await unprotected(client, input.topic), session.schemas(new Set())];
+    const topic = await unprotected(client, input.topic);
+    const schemas = session.schemas(new Set());
     const headers: RecordHeader[] = [];
     const isEncoded = { key: 'json' in (input.key ?? {}), value: 'json' in (input.value ?? {}) };
     for (const header of withoutOutdatedIds(input.headers, isEncoded))
       headers.push({ key: header.key, value: await bytesOf(header.value, topic, 'value', schemas) });
-    const [key, value] = [
-      await bytesOf(input.key, topic, 'key', schemas),
-      await bytesOf(input.value, topic, 'value', schemas),
-    ];
+    const key = await bytesOf(input.key, topic, 'key', schemas);
+    const value = await bytesOf(input.value, topic, 'value', schemas);
     const advice = (part: Part): string => `Choose the ${part} format "JSON by a schema" with that subject`;
     const ids = new IdCheck(() => session.registry(), topic, advice);
     await checking(() => ids.check({ key, value, headers }));
@@ -129,9 +128,11 @@ async function recordReader(
 export async function importRecords(session: Session, options: Import, file: Buffer): Promise<CheckedImport> {
   const topic = await unprotected(session.actionClient, options.topic);
   const encoding = options.encoding || undefined;
-  const [keepsPartitions, keepsTimes] = [options.partitions === 'keep', options.timestamps === 'keep'];
+  const keepsPartitions = options.partitions === 'keep';
+  const keepsTimes = options.timestamps === 'keep';
   const partitions = (await partitionsOf(session.actionClient, [topic])).length;
-  const [schemas, pace] = [session.schemas(new Set()), pacing()];
+  const schemas = session.schemas(new Set());
+  const pace = pacing();
   const read = await recordReader(session, topic, schemas, options);
   const advice = (): string => `For "Records with a schema", choose "Encode with the topic's"`;
   const ids = new IdCheck(() => session.registry(), topic, advice);

@@ -18,7 +18,11 @@ export const transactionCalls: Handlers<'transactions' | 'transactionsGap'> = {
     return open.map((transaction) => {
       const { transactionalId: id, state, producerId, producerEpoch: epoch, timeoutMs, startTimeMs } = transaction;
       return {
-        ...{ id, state, producerId, epoch, timeoutMs },
+        id,
+        state,
+        producerId,
+        epoch,
+        timeoutMs,
         startMs: startTimeMs < 0 ? null : startTimeMs,
         blocks: blocksIn(transaction).map(({ sequence: _, ...each }) => ({
           ...each,
