@@ -1,7 +1,6 @@
 /**
- * Measures what the watching of `ottla start -d` costs, beside a start in the foreground. Needs `npm run build` before, and Linux.
- *
- *   node bench/detached.ts [--rounds 9] [--writes 1000000] [--connections 100000]
+ * Measures what the watching of clients costs in `ottla start -d`, beside a start in the foreground. Needs `npm run build` before, and Linux.
+ * Options: [--rounds 9] [--writes 1000000] [--connections 100000]
  */
 import { execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';

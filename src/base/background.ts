@@ -11,10 +11,10 @@ const CHUNK_BYTES = 64 * 1024;
 /** ASCII's record separator. It begins the lines of the new process that are only for its log. */
 export const DETAIL_MARK = '\x1e';
 
-/** What the new process sends when it needs its parent no more. */
+/** The message that the new process sends when its parent may exit. */
 export interface ReadySignal {
   readonly text: string;
-  /** For the parent; by default 0. */
+  /** The exit code for the parent; by default 0. */
   readonly exitCode?: number;
 }
 

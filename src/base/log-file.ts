@@ -21,7 +21,7 @@ export function appendTo(path: string): (text: string) => void {
     try {
       writeSync(file, text);
     } catch {
-      // As for stderr.
+      // A failed write is dropped, as it is for stderr.
     }
   };
 }

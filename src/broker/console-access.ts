@@ -27,7 +27,7 @@ interface GroupChange extends Pick<GroupEvent, 'groupId' | 'generation'> {
   readonly reason: string;
 }
 
-/** What a broker knows and no API of Kafka tells. */
+/** Facts that a broker knows, and that no API of Kafka returns. */
 export interface BrokerActivity extends WatchedClients {
   readonly nodeId: number;
   readonly changes: readonly GroupChange[];
@@ -35,7 +35,7 @@ export interface BrokerActivity extends WatchedClients {
 
 /** What the web console needs from a broker in its process. */
 export interface ConsoleAccess {
-  /** Requests as on the listener whose users the HTTP interfaces have. */
+  /** Sends requests as if they came through the listener that authenticates the users of the HTTP interfaces. */
   readonly request: OwnRequests;
   readonly security: Security['http'];
   /** In the foreground, the first call starts the watch of clients, so that it costs nothing without a console. */

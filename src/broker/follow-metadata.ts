@@ -28,7 +28,7 @@ export async function followMetadata(
   await coordinators.prepareCodecs(cluster.image());
   let applying: Promise<unknown> | undefined;
   const apply = (delta: MetadataDelta, image: MetadataImage): Promise<void> | undefined => {
-    // The roles in these metadata are those of the other process.
+    // The roles in these metadata belong to another process that has registered with this broker's id.
     if (isReplaced(cluster, image, nodeId)) return void replicas.close();
     const follow = (): Promise<void> | undefined => {
       const busy = replicas.apply(delta, image);

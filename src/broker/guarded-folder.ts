@@ -10,7 +10,10 @@ import { requiresSignIn } from './sign-in-rules.ts';
 /** Has the guards of the last start, one on each line. It is empty in a folder that was opened on purpose. */
 const GUARDS_FILE = 'ottla-guards';
 
-/** `sasl` and `tls` are what the metadata shows of a start without that file. It does not show whether TLS required certificates. `unknown` is for a copy whose source has not told. */
+/**
+ * `sasl` and `tls` are the guards that the metadata shows of a start without that file. The metadata does not show whether TLS required
+ * certificates. `unknown` is for a copy whose source did not report its guards.
+ */
 const NAMES = { 'sign-in': 'sign-in', sasl: 'sign-in', tls: 'TLS', acls: 'ACLs', unknown: 'sign-in' } as const;
 type Guard = keyof typeof NAMES;
 
@@ -63,7 +66,7 @@ export function guardCopy(
     if (isCopy(storedIn(fs, folder))) fs.replaceFile(join(folder, GUARDS_FILE), textOf([COPY, ...guards]));
 }
 
-/** What the start of a copy needs, with a space before each flag. */
+/** The flags that the start of a copy needs, with a space before each flag. */
 export const flagsForCopy = (protocols: readonly number[] | undefined, hasAcls: boolean): string =>
   hasAcls ? ' --secure --acls' : guardsOf(protocols).length > 0 ? ' --secure' : '';
 

@@ -167,7 +167,7 @@ export function likeBroker(config: BrokerConfig): Pick<HttpEndpoint, 'hasTls' | 
   };
 }
 
-/** Without these classes, the node would accept what they refuse. Only a controller runs the policy for new topics. */
+/** Without these classes, the node would accept requests that they refuse. Only a controller runs the policy for new topics. */
 function unsupportedPolicies(config: BrokerConfig): ConfigProblem[] {
   const names = [
     'create.topic.policy.class.name',

@@ -1,4 +1,4 @@
-/** The last members that each group has lost. Kafka's APIs show only the present ones, and so cannot tell a crash loop from a stop. */
+/** The last members that each group has lost. Kafka's APIs show only the current members, which cannot distinguish a crash loop from a stop. */
 const MAX_GROUPS = 1_000;
 const MAX_PER_GROUP = 4;
 const MAX_TOPICS = 20;

@@ -58,7 +58,7 @@ export async function hunt(options: HuntOptions): Promise<number> {
 
 interface Hunted {
   readonly result: Result;
-  /** What remains to do after a finding is printed. Resolves to the last lines of the report. */
+  /** The work that remains after a finding is printed. Resolves to the last lines of the report. */
   readonly replay?: () => Promise<string[]>;
 }
 

@@ -55,7 +55,7 @@ export function diagnosisOf(settings: NodeSettings): BrokerDiagnosis {
     interceptor(frame, connection, run) {
       const apiKey = apiKeyOf(frame);
       if (apiKey === Produce.request.apiKey && isRoutineWrite(frame, connection)) return run();
-      // ApiVersions tells the library of a client.
+      // ApiVersions has the name of a client's library.
       const isNeeded = observation.checks(apiKey) || apiKey === ApiVersions.request.apiKey;
       const exchange =
         isNeeded || isRemoved(frame, connection.removedVersion) ? Exchange.read(frame, connection) : undefined;

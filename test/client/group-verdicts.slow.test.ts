@@ -101,7 +101,7 @@ test('the verdict follows a consumer that runs, hangs in one partition, is stopp
   expect(await after(1)).toMatchObject({ verdict: 'no members', severity: 'trouble' });
 });
 
-test('a member that has committed none of 5,000 records has no lag of zero, in any view', async () => {
+test('no view shows a lag of zero for a member that has committed none of 5,000 records', async () => {
   const { own, after, consumer } = await started({
     records: { orders: Array(5_000).fill('a') },
     groups: { archive: { orders: 5_000 }, audit: { orders: 1 } },
@@ -138,7 +138,7 @@ test('a member that has committed none of 5,000 records has no lag of zero, in a
   expect(await call('groups', {})).toMatchObject([{ id: 'billing', verdict: 'no members', atMost: 5_000 }, {}, {}]);
 });
 
-test('scripts get the lag of the committed partitions, and a limit that includes the others', async () => {
+test('scripts get the lag of the committed partitions, and an upper bound that includes the uncommitted ones', async () => {
   const { own, consumer } = await started({
     topics: [{ name: 'orders', partitions: 2 }],
     records: { orders: Array.from({ length: 20 }, (_, at) => ({ partition: at % 2, value: 'a' })) },
@@ -173,7 +173,7 @@ test('a member that waits at a transaction is blocked, and neither its end nor i
   expect(await after(2)).toMatchObject({ verdict: 'keeping up' });
 });
 
-test('a consumer that commits every 20 s is never in trouble, until it misses three commits', async () => {
+test('a consumer that commits every 20 s gets no bad verdict until it misses three commits', async () => {
   const { after, consumer } = await started({
     records: { orders: Array(5_000).fill(OLD) },
     groups: { billing: { orders: 0 } },
@@ -189,7 +189,7 @@ test('a consumer that commits every 20 s is never in trouble, until it misses th
   expect(await after(1)).toMatchObject({ verdict: 'stuck', causes: [{ record: { offset: 2_000 } }] });
 });
 
-test('a partition is not stuck while its member works off another one', async () => {
+test('a partition is not stuck while its member processes another partition', async () => {
   const { after, consumer } = await started({
     topics: [{ name: 'orders', partitions: 2 }],
     records: { orders: Array.from({ length: 5_001 }, (_, at) => ({ partition: at === 0 ? 1 : 0, value: 'a' })) },
@@ -218,7 +218,7 @@ test('a first poll may take max.poll.interval.ms, also for a partition with few 
   expect(await after(1)).toMatchObject({ verdict: 'stuck' });
 });
 
-test('a slow consumer is only behind, with the facts, however few records wait', async () => {
+test('a slow consumer is reported as behind and not as stuck, however few records wait', async () => {
   const { own, after, consumer } = await started({
     records: { orders: Array(30).fill('a') },
     groups: { billing: { orders: 0 } },
@@ -233,7 +233,7 @@ test('a slow consumer is only behind, with the facts, however few records wait',
   });
 });
 
-test('a rhythm of single records is not applied to a burst', async () => {
+test('the commit interval of single records does not make a group stuck during a burst', async () => {
   const { own, after, consumer } = await started({ topics: ['orders'], groups: { billing: { orders: 0 } } });
   const { commit } = await consumer();
   await after(0);
@@ -280,7 +280,7 @@ test('a consumer that began at the end raises no alarm, and is not called caught
   expect(await after(300)).toMatchObject({ verdict: 'no commit', causes: [{ record: { offset: 5_000 } }] });
 });
 
-test('a group is keeping up at the first look, if its next record is newer than a commit can be', async () => {
+test('a group is keeping up at the first check, if its next record is too new to be committed', async () => {
   const { own, after, consumer } = await started({ topics: ['orders'], groups: { billing: { orders: 0 } } });
   await consumer();
   await own.waitForGroup('billing', PATIENT);
@@ -359,7 +359,7 @@ test('a new group that hangs before its first commit keeps its topic, and is not
   expect((await read()).partitions).toMatchObject([{ topic: 'orders', uncommitted: 2 }]);
 });
 
-test('a member that stands in three partitions is stuck at the first look, with one cause and no record to skip', async () => {
+test('a member without progress in three partitions is stuck at the first check, with one cause and no advice to skip a record', async () => {
   const { own, after, consumer } = await started({
     topics: [{ name: 'orders', partitions: 3 }],
     records: { orders: Array.from({ length: 30 }, (_, at) => ({ ...OLD, partition: at % 3 })) },

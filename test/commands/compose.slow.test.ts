@@ -183,7 +183,7 @@ test('starts each cluster of a file, and keeps their data in a folder', async ()
   expect([await topicsAt(first), await topicsAt(second)]).toEqual([{ orders: [[1]] }, { stock: [[1]] }]);
 });
 
-test('a folder with the data of a file does not start as an empty broker in silence', async () => {
+test('a start without --compose does not silently treat the data folder of a compose file as empty', async () => {
   const [port] = await freePorts(1);
   const data = join(folder, 'kept');
   async function outputWith(service: string): Promise<string> {

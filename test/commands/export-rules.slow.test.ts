@@ -34,7 +34,7 @@ test.each(RELEASES)('a broker as %s on its defaults has no other rules', async (
   expect([cluster, err]).toEqual([{ as, strict: true }, '']);
 });
 
-test('the rules are those that differ from a start with as many brokers, without disks and threads', async () => {
+test('an export has the configs that differ from a start with as many brokers, except those of disks and threads', async () => {
   const config = {
     'min.insync.replicas': 1,
     'default.replication.factor': 4,
@@ -67,7 +67,7 @@ test('an export keeps the ports and folders of its file, and --no-cluster leaves
   expect((await exported(source, '--no-cluster')).cluster).toBeUndefined();
 });
 
-test('apply shows a drift, also from a default, and changes no broker config', async () => {
+test('apply shows a broker config that differs from the file or its default, and does not change it', async () => {
   await using broker = await startBroker({ as: '4.2', config: { 'message.max.bytes': 5000, 'num.partitions': 2 } });
   const config = { 'message.max.bytes': 6000 };
   writeFileSync(file, JSON.stringify({ cluster: { as: '4.3', brokers: 3, strict: true, secure: true, config } }));
@@ -156,7 +156,7 @@ test.each([
   ).toBe(ending);
 });
 
-test('a user needs a sign-in', async () => {
+test('a user in the cluster settings is refused without a way of signing in', async () => {
   await expect(startBroker({ cluster: { user: 'billing' } })).rejects.toThrow('needs the option security');
 });
 

@@ -252,7 +252,7 @@ const LIMIT_MS = 300_000;
   );
 
   test.concurrent(
-    'waits less for a service that never fetches once it knows that, and finds the record that it held at a kill',
+    'shortens its waits once it knows that a service never fetches, and finds the record that the service held at a kill',
     async () => {
       const inbox = mkdtempSync(join(folder, 'inbox-'));
       const command = ['--', 'sh', '-c', `date +%s%3N >> ${inbox}.times; cd ${inbox} && touch a b c`];

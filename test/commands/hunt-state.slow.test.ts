@@ -232,7 +232,7 @@ const LIMIT_MS = 300_000;
   );
 
   test.concurrent(
-    'does not take amounts from 1 on at the start of a line for serial numbers',
+    'does not mistake amounts that count from 1 at the start of a line for serial numbers',
     async () => {
       const orders = ORDERS.map((_, at) => JSON.stringify({ item: `item-${at}`, price: at + 1 }));
       const { url, flags } = await database();
@@ -288,7 +288,7 @@ const LIMIT_MS = 300_000;
   );
 
   test.concurrent(
-    'does not pass a service that goes around the relay',
+    'does not pass a service that bypasses the relay',
     async () => {
       const app = `STOCK_URL=$REAL_URL ${stock('careful')}`;
       const { url, flags } = await database();

@@ -51,7 +51,7 @@ test('runs each cell on a new cluster, goes on after a failure, and reports all'
   expect(read('evidence/as=4.0,brokers=2/requests.txt')).toContain('CreateTopics');
 }, 120_000);
 
-test('a cell reaches the brokers of tests, and names what a test has set itself', async () => {
+test('test brokers get the values of their cell, and the report names each value that a test has set itself', async () => {
   const { code, output } = await run(
     '--matrix brokers=2 --matrix sign-in=mtls --matrix num.partitions=4',
     `for (const options of [{ cluster: { config: { 'num.partitions': 9 } } }, { config: { 'num.partitions': 2 } }]) {
@@ -67,7 +67,7 @@ test('a cell reaches the brokers of tests, and names what a test has set itself'
   expect(output).toContain("a test's broker has run without num.partitions=4, because the test sets num.partitions=2");
 }, 120_000);
 
-test('the variables of a way of signing in let a client in, and the wrong ones do not', async () => {
+test('a client can sign in with the variables of its cell, and is refused with wrong ones', async () => {
   const { code, output } = await run(
     '--matrix sign-in=oauthbearer,aws-msk-iam',
     `const { spawnSync } = require('node:child_process');
@@ -97,7 +97,7 @@ test.each([
   60_000,
 );
 
-test('the rules of a coverage provoke the errors that it misses', async () => {
+test('the fault rules in a coverage report provoke the errors that the clients have not met', async () => {
   const suite = `
     require('node:child_process').execFileSync(process.execPath, [${JSON.stringify(COMMAND)}, 'topics']);
     await using(client().producer(), (producer) => producer.send({ topic: 'orders', messages: [{ value: 'tea' }] }));
@@ -122,7 +122,7 @@ test('the rules of a coverage provoke the errors that it misses', async () => {
   });
 }, 120_000);
 
-test('a flag leaves one cell of the file for a report, whose values precede those of the cluster', async () => {
+test('a flag reduces the matrix of the file to one reported cell, whose values override the cluster settings', async () => {
   const file =
     'cluster: { strict: true }\nmatrix:\n  as: [2.8, 3.9]\n  ottla.strict: [false]\n  log.retention.ms: [9223372036854775807]\n';
   writeFileSync(join(folder, 'ottla.yaml'), file);
@@ -157,7 +157,7 @@ test('a cell fails if no client has connected, and Go gets no cache of test resu
   ]);
 });
 
-test('a cell that a signal ends is no failure', async () => {
+test('a cell that a signal ends is reported as interrupted, and not as failed', async () => {
   const words = ['run', '--matrix', 'as=3.9,4.4', '--', 'sh', '-c', 'echo running; sleep 60'];
   const running = ottla(words, { cwd: folder });
   await until(() => running.output().includes('running'), 'the command runs');

@@ -25,7 +25,7 @@ async function send(addresses: string, topic: string, value: string, acks = -1):
 const urlsIn = (text: string): string[] => text.match(/localhost:\d+/g) ?? [];
 
 describe('ottla.yaml', () => {
-  test('marks the root, and restart applies it again with the same data and ports', async () => {
+  test('marks the root of a project, and restart applies it again with the same data and ports', async () => {
     const cluster = { port: 'auto', config: { 'auto.create.topics.enable': false } };
     const project = withCluster(cluster, { topics: ['orders'] });
     const first = await project.output('start -d', 0, { cwd: project.path('sub') });
@@ -77,7 +77,7 @@ describe('ottla.yaml', () => {
     await expect(broker.produce('a', 'x'.repeat(600))).rejects.toThrow(/MESSAGE_TOO_LARGE|larger/);
   });
 
-  test('loses its sign-in for a test that turns security off, as a hunt does', async () => {
+  test('does not apply its sign-in to a test that turns security off, as a hunt does', async () => {
     const config = { 'security.inter.broker.protocol': 'SASL_PLAINTEXT', 'sasl.enabled.mechanisms': 'SCRAM-SHA-512' };
     const project = withCluster({ secure: true, user: 'billing', config }, { topics: ['a'] });
     await using broker = await startBroker({ files: [project.path('ottla.yaml')], security: false });
@@ -106,7 +106,7 @@ describe('ottla.yaml', () => {
     expect(await project.output(['run', '--no-project-file', ...print], 0, { env })).toMatch(/^undefined$/m);
   });
 
-  test('keeps in an export what no cluster can tell, and the export names what it removes', async () => {
+  test('keeps the settings that an export cannot read from a cluster, and the export names what it removes', async () => {
     await using source = await startBroker({ topics: ['orders'], schemaRegistry: true });
     const own = { users: { billing: '${PASSWORD:-a}' }, records: { orders: ['tea'] } };
     const project = withCluster({ port: 'auto', config: { 'super.users': 'User:ops' } }, { topics: ['old'], ...own });

@@ -14,7 +14,7 @@ const UNSAFE = `
   const topicMessages = topics.map((topic) => ({ topic, messages: [{ value: 'tea' }] }));
   producer.connect().then(() => producer.sendBatch({ acks: 1, topicMessages })).then(() => producer.disconnect());`;
 
-test('a baseline accepts the findings of today in later runs, and a new one fails the run', async () => {
+test('a baseline accepts its recorded findings in later runs, and a new finding fails the run', async () => {
   const project = new TestProject({ 'suite.cjs': UNSAFE });
   const run = (flags: string, code: number, ...topics: string[]): Promise<string> =>
     project.output(

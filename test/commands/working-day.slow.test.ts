@@ -197,7 +197,7 @@ describe('start --detach', () => {
     await until(async () => !(await stateOf(project).hasProcesses()));
   });
 
-  test('takes the variables of status --env for those of clients', async () => {
+  test('does not read the variables of status --env as broker configs', async () => {
     const project = new TestProject();
     await project.output(`${START} --secure`);
     const exports = await project.output('status --env');
@@ -285,7 +285,7 @@ test("a command fails if another cluster answers at an address of the project's"
   expect(await other.records('orders')).toEqual([]);
 });
 
-test('the control API of a kept compose cluster deletes nothing, and explain finds it', async () => {
+test('the control API of a compose cluster with durable data deletes nothing, and explain finds that cluster', async () => {
   const project = new TestProject({ 'compose.yaml': composeFile(await freePort()), 'init.sh': INIT_SCRIPT });
   await project.output('start -d --compose compose.yaml --no-console');
   await write(project, 'tea');
@@ -308,7 +308,7 @@ test('the control API of a kept compose cluster deletes nothing, and explain fin
   await write(project, 'coffee');
 });
 
-test('the variables of status --env do not lead to the broker that has their port later', async () => {
+test('commands with old variables of status --env do not use another broker that has taken the port', async () => {
   const first = new TestProject();
   const second = new TestProject();
   await first.output(START);
@@ -375,7 +375,7 @@ test('logs has a tail, follows until the stop, and keeps the log small', async (
 });
 
 describe('stop', () => {
-  test('leaves a process alone that has got the id of a killed broker', async () => {
+  test('does not signal a process that has got the process id of a killed broker', async () => {
     const project = new TestProject();
     await project.output(START);
     process.kill((await project.status()).pid, 'SIGKILL');
@@ -510,7 +510,7 @@ test("a topic of an init script gets the contents' records once, also after a fa
   }
 }, 120_000);
 
-test('run --compose uses the cluster of a start, refuses what that cannot do, and takes no stranger for it', async () => {
+test('run --compose uses the cluster of a running start, refuses flags that this cluster lacks, and does not mistake another broker for it', async () => {
   const port = await freePort();
   const project = new TestProject({ 'compose.yaml': composeFile(port), 'init.sh': INIT_SCRIPT });
   const run = (...flags: string[]): string[] => [

@@ -423,7 +423,7 @@ describe('dead letters', () => {
     expect(letters.map(({ value }) => String(value).trim())).toEqual(large.map((value) => value.trim()));
   });
 
-  test('without a usable topic are given up with an error in the log, and the group continues', async () => {
+  test('without a usable topic are dropped with an error in the log, and the group continues', async () => {
     const logger = new RecordingLogger();
     const { wire, first } = await withAcquired({ group, logger });
     await first.acknowledge(REJECT, 0, 2);

@@ -166,7 +166,7 @@ describe('the check of the content', () => {
     expect(await outcome(framed(id, payload))).toMatch(reason);
   });
 
-  test.each(TYPES)('with %s answers any bytes', async (type) => {
+  test.each(TYPES)('with %s accepts or refuses any bytes, and does not crash', async (type) => {
     const { register, outcome } = await stage(CONTENT);
     const id = await register(SCHEMAS[type]);
     const answers = fc.asyncProperty(fc.uint8Array(), async (bytes) => {
@@ -239,7 +239,7 @@ describe('the check of the content', () => {
     expect(await outcome(JSON.stringify([...list, { field9: 'tea', id: 7 }]))).toMatch(/items ## 7 and 5000/);
   });
 
-  test('lets other clients through during a long batch', async () => {
+  test('serves other clients while it checks a long batch', async () => {
     const { broker, register, send } = await stage(CONTENT);
     await register(json({ type: 'string', not: { pattern: '^(?=a)(a+)+$' } }));
     await send('"b"');

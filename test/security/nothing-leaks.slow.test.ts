@@ -148,7 +148,7 @@ const PORTS = {
 /** No setting opens these to another machine. */
 const LOOPBACK_PORTS = ['security/authentication/certificates/token-issuer.ts', 'docker-api/hosted/redpanda-admin.ts'];
 
-test('the tables have every HTTP port', () => {
+test('the tables of this test list every HTTP port of the source', () => {
   const source = join(import.meta.dirname, '../../src');
   const files = readdirSync(source, { recursive: true, encoding: 'utf8' })
     .filter((name) => /(?<!\.test)\.ts$/.test(name))

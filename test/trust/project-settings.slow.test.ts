@@ -71,7 +71,7 @@ test.each([
   120_000,
 );
 
-test('the variables of another project allow a read with a note, no change, and are no settings of a broker', async () => {
+test('with the variables of another project, a command reads with a note and changes nothing, and a start ignores them', async () => {
   const first = projectWith({ secure: true }, { topics: ['orders'] });
   const second = projectWith({});
   await first.output('start -d');

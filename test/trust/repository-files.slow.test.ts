@@ -191,7 +191,7 @@ test('a data folder cannot bring a listener in its metadata, unless the user nam
   expect(await clone.run('start', '--check', '--data-dir', 'data')).toMatchObject({ code: 0 });
 }, 60_000);
 
-test('a config is allowed only by the attribute of its definition', async () => {
+test('a repository may set a config only if the attribute in its definition allows that', async () => {
   const clone = new Clone({});
   const isAllowed = async (name: string, value: string): Promise<boolean> => {
     const project = new TestProject({

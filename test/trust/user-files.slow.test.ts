@@ -107,7 +107,7 @@ async function runAmong(line: string, folders: readonly string[]): Promise<{ unn
 
 const commands = commandsOfManual();
 
-test('the manual and the source give commands and names', () => {
+test('this test finds commands in the manual, and file names in the source', () => {
   expect(commands).toEqual(expect.arrayContaining(['init', 'stop --wipe', expect.stringContaining('--evidence')]));
   expect(NAMES).toEqual(expect.arrayContaining(['broker.log', 'client.properties']));
 });

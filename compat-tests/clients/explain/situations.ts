@@ -2,7 +2,7 @@ export interface Situation {
   readonly role: 'produce' | 'consume';
   /** What differs from the defaults of the client. Without `latest`, a consumer without an offset begins at the start. */
   readonly option?: 'large' | 'transaction' | 'latest' | 'committed' | 'session' | 'consumer';
-  /** A line of the screen. A healthy twin has none with a cause. */
+  /** The line that `ottla explain` must print. A healthy twin has no line with a cause. */
   readonly cause?: RegExp;
   /** Whether there is a finding `refused-write`. */
   readonly isLost?: true;

@@ -17,9 +17,9 @@ import { BROKERS, clientAt, kafkaAt, post, startOttla } from '../../tools/consol
 
 const { values: options } = parseArgs({ options: { seconds: { type: 'string', default: '60' } } });
 const HOLD_MS = Number(options.seconds) * 1000;
-/** The limit for a cell to reach its verdict. Without a rhythm of commits, a hang takes 5 minutes. */
+/** The time limit for a cell to reach its verdict. If a group's commit interval is unknown, a hang is reported after 5 minutes. */
 const SETTLE_MS = 420_000;
-/** These commits show the rhythm of a group, and clients commit every 5 s. */
+/** The broker learns a group's commit interval from these commits. Clients commit every 5 s. */
 const WARM_UP_MS = 25_000;
 
 const file = (name: string): string => join(import.meta.dirname, name);

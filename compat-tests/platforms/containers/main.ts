@@ -161,7 +161,7 @@ const onNetwork = (Image: string, more: object = {}) => ({
 const tar = (name: string, content: string): Promise<Uint8Array> =>
   packTar([{ header: { name, size: content.length }, body: content }]);
 
-/** Each has its exit code in a container beside a broker, a ZooKeeper and a registry. */
+/** Scripts with their expected exit codes, in a container beside a broker, a ZooKeeper and a registry. */
 const SCRIPTS: Readonly<Record<string, number>> = {
   'nc -z kafka 9092': 0,
   'nc -z kafka 9999': 1,

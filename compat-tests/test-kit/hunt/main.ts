@@ -79,7 +79,10 @@ const times: {
   readonly load: number;
 }[] = [];
 
-/** When the run of the finding has named a late result. The lines of other runs do not count, because their results came after all. */
+/**
+ * The time at which the run with the finding first named a missing result. Such lines of other runs do not count, because those results
+ * arrived later.
+ */
 function secondsToLateResult(progress: string, report: string): number | undefined {
   const plan = /^The run had \d+ faults? \((.*)\)\.$/m.exec(report)?.[1];
   const line = progress.split('\n').findLast((each) => each.includes(`, ${plan}: so far `));

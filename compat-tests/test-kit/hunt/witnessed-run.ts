@@ -98,7 +98,7 @@ export function readRuns(logFile: string): WitnessedRun[] {
     .trimEnd()
     .split('\n')
     .map((line) => JSON.parse(line) as Entry);
-  // Only services with a database have entries without a cluster, and their runs take turns.
+  // Only services with a database log entries without a cluster id, and their runs do not overlap.
   let latest: string | undefined;
   const runs = Map.groupBy(entries, ({ cluster }) => (latest = cluster ?? latest));
   return [...runs.values()].map((each) => new WitnessedRun(each));

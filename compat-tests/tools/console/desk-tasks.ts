@@ -1,4 +1,4 @@
-/** What a developer asks at the desk: where a record is, and why a consumer stands. The last task advances the broker's clock. */
+/** Tasks of a developer: finding a record, and finding out why a consumer makes no progress. The last task advances the broker's clock. */
 import assert from 'node:assert/strict';
 import type { Kafka } from 'kafkajs';
 import {

@@ -1,4 +1,4 @@
-/** A dialog states all that its change does, and takes what the page shows. */
+/** Checks that each dialog states all effects of its change, and accepts values in the form in which the page shows them. */
 import assert from 'node:assert/strict';
 import { allSucceeded, deleteTopics } from '../../../src/client/index.ts';
 import { bounds, CHANGED, commit, filled, send } from './change-tasks.ts';

@@ -126,7 +126,7 @@ export const compactionTask = (control: string): Task => [
       await send(item, 'sold out');
       await post(`${control}/clock/advance`, { duration: '2 min' });
     };
-    // More than a page of a search, and than a step of an export.
+    // More records than one page of a search has, and than one step of an export.
     for (let item = 0; item < 60; item++) await send(item, 'x'.repeat(100_000));
     await visitor.open(`topics/${topic}?q=key:item`);
     await visitor.sees('50 found');

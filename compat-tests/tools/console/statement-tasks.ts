@@ -1,4 +1,4 @@
-/** What the console says is true, and what it was told to do happens once. The tasks advance the broker's clock, so they come last. */
+/** Checks that the console's statements are true, and that each action happens once. The tasks advance the broker's clock, so they come last. */
 import assert from 'node:assert/strict';
 import {
   allSucceeded,

@@ -54,7 +54,7 @@ const VALUES: Readonly<Record<string, readonly (string | number | boolean)[]>> =
 /** Kafka 3 has these as previews, which are off. */
 const OF_PREVIEW = /^group\.(consumer|share)\./;
 
-/** A start has replicas for its brokers here, and no export of Kafka 3 can say otherwise. */
+/** A start sets these replication factors by its number of brokers, and an export of Kafka 3 cannot override them. */
 export const OF_SHARE_STATE = /^share\.coordinator\.state\.topic\./;
 
 const affectsClients = (definition: ConfigDefinition | undefined, release: string): boolean =>

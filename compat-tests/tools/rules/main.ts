@@ -1,4 +1,4 @@
-/** Without `--live` or `--record`, the exports of Apache Kafka and its endings come from the recording. */
+/** Without `--live` or `--record`, the exports of Apache Kafka and the results of the actions on it come from the recording. */
 import { deepEqual, equal, match, ok } from 'node:assert/strict';
 import { execFile, type PromiseWithChild } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -172,7 +172,7 @@ type Start = (folder: string, round: Round) => Promise<Endings>;
 const inRun =
   (...options: string[]): Start =>
   async (folder, round) => {
-    // The command tells its settings, and ends when the actions have ended.
+    // The command prints its client settings, and exits when the actions have ended.
     const told = join(folder, 'told');
     const done = join(folder, 'done');
     const script = 'echo "$OTTLA_COMMAND_CONFIG" > told.new; mv told.new told; until [ -e done ]; do sleep 0.5; done';

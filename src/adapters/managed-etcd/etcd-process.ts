@@ -25,7 +25,7 @@ const FLAGS = {
   // The heartbeats pass through the event loops of two nodes, which may each be busy for seconds. A survivor leads after 3 to 6 s.
   'heartbeat-interval': 250,
   'election-timeout': 3_000,
-  // A single slow member then deposes no leader.
+  // With this flag, a single slow member cannot force a new election.
   'pre-vote': true,
   // The check refuses to replace a wiped member while any other is down. The replacement does not change the quorum.
   'strict-reconfig-check': false,

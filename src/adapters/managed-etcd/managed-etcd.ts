@@ -22,7 +22,7 @@ import { TunnelEntrance, TunnelExit, type TunnelRequest, type TunnelResponse } f
 import { areTooFarApart, conflictWithMembers, ONE_AT_A_TIME } from './versions.ts';
 
 const NAME = "the voters' etcd";
-/** The pause between two looks at etcd or at the other voters. */
+/** The pause between two checks of etcd or of the other voters. */
 export const PAUSE_MS = { waiting: 200, running: 1_000 } as const;
 /** Nodes that start together find each other within this time, and so does an election. Only a longer wait is logged. */
 export const LOG_AFTER_MS = 5_000;
@@ -180,7 +180,7 @@ export class ManagedEtcd implements EtcdServices {
     return names.every((name) => diskFileSystem.info(join(this.#socketFolder, name)) !== undefined);
   }
 
-  /** Resolves to the obstacle, if any. */
+  /** Resolves to the reason why this is not possible, if there is one. */
   async #renewSockets(): Promise<string | undefined> {
     for (const entrance of this.#entrances.splice(0)) entrance.close();
     try {
@@ -308,7 +308,7 @@ export class ManagedEtcd implements EtcdServices {
     return this.#isClosed ? undefined : cause;
   }
 
-  /** Returns a check for after each look at one run of etcd. etcd starts to respond only when it has found a quorum. */
+  /** Returns the function that judges each health check of one run of etcd. etcd starts to respond only when it has found a quorum. */
   #hangCheck(): () => Promise<boolean> {
     const { clock } = this.#options;
     let mustRespond = false;

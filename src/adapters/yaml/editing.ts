@@ -1,4 +1,4 @@
-/** Changes the values of a YAML file, and keeps its comments, its order and the spelling of all that stays. */
+/** Changes the values of a YAML file, and keeps its comments, its order and the spelling of unchanged values. */
 import { isDeepStrictEqual } from 'node:util';
 import {
   isMap,
@@ -21,7 +21,7 @@ export interface DocumentChange {
 export interface EditRules {
   /** Prints a new value. */
   readonly textOf: (value: object) => string;
-  /** The index in the new list of what an item has become; -1 if it is gone. */
+  /** The index of an item in the new list; -1 if the item was removed. */
   readonly successorOf: (item: unknown, list: readonly unknown[]) => number;
 }
 

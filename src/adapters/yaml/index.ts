@@ -32,7 +32,7 @@ export interface YamlDocument {
 const JSON_NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?$/;
 /** As for JSON. */
 const MAX_DEPTH = 500;
-/** The limit of what aliases add to a document. A value counts with its text and about the memory of its place. */
+/** The limit for the size that aliases add to a document. A value counts with the length of its text, plus an estimate of its overhead in memory. */
 const MAX_EXPANSION_MIB = 64;
 const MAX_EXPANSION_BYTES = MAX_EXPANSION_MIB * 1024 * 1024;
 const BYTES_OF_VALUE = 16;

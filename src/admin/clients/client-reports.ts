@@ -155,7 +155,7 @@ function searchIn(names: ReadonlySet<string>): (topic: string) => string | undef
   return (topic) =>
     found.getOrInsertComputed(topic, () => {
       if (found.size >= MAX_SEARCHES) return undefined;
-      // Names that differ only in their numbers are usually meant.
+      // Names that differ only in their numbers are usually intended.
       const others = names.values().filter((name) => name.replace(/\d+/g, '0') !== topic.replace(/\d+/g, '0'));
       return similarNames(topic, others, ({ length }) => Math.min(MAX_EDITS, length / 2.5))[0];
     });

@@ -10,10 +10,10 @@ const MAX_ITEMS = 4;
 /** A client whose problem is older than this comes after the healthy ones, ms. */
 const RECENT_MS = 3_600_000;
 
-/** A consumer that is in order has these waits too, until the next record arrives. */
+/** A healthy consumer has these waits too, until the next record arrives. */
 const IDLE_WAITS: ReadonlySet<Wait['kind']> = new Set(['already read', 'no records']);
 
-/** Leaves out the clients that have only looked around, and those of Ottla's own brokers and commands that have written nothing. */
+/** Leaves out the clients that have only read metadata, and the clients of Ottla's own brokers and commands that have written nothing. */
 export const applicationClients = (reports: readonly ClientReport[]): ClientReport[] =>
   reports.filter(({ writes, reads, groups, refusals, connections, software }) => {
     if ([writes, groups, refusals].some(({ length }) => length > 0)) return true;

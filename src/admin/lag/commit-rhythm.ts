@@ -1,7 +1,7 @@
 /** A commit is overdue after `PAUSE_FACTOR` times the longest of these last pauses. */
 const KEPT_PAUSES = 32;
 const PAUSE_FACTOR = 3;
-/** Fewer pauses are no rhythm. */
+/** Fewer pauses are not enough to estimate a commit interval. */
 const MIN_PAUSES = 2;
 /** Kafka's default of `max.poll.interval.ms`. */
 export const MAX_POLL_INTERVAL_MS = 300_000;
@@ -27,7 +27,7 @@ export class CommitRhythm {
     return Math.max(0, ...this.#pauses.map(({ ms }) => ms));
   }
 
-  /** The time without a commit after which the group is far past its rhythm, ms. */
+  /** The time without a commit after which the group is far past its usual commit interval, ms. */
   patienceMs(waiting: number): number {
     const seen = this.#pauses.flatMap(({ records, ...pause }) => (records === undefined ? [] : { ...pause, records }));
     if (seen.length < MIN_PAUSES) return MAX_POLL_INTERVAL_MS;

@@ -187,7 +187,7 @@ async function readNext(
   return problems;
 }
 
-/** Asks only about partitions that stand still while their group has members, because a working transaction holds offsets too. */
+/** Asks only about partitions without progress whose group has members, because a healthy transaction holds offsets too. */
 async function heldOffsets(client: Client, group: GroupLag, watch: LagWatch): Promise<TopicPartition[]> {
   const standing = group.partitions.filter(
     (each) =>

@@ -130,7 +130,10 @@ interface WaitingCause extends LagCause {
 
 const MAX_NAMED = 5;
 
-/** A member that hangs on one record stands in all its partitions. Unless it repeats a single offset, nothing shows which has the record. */
+/**
+ * A member that hangs on one record makes no progress in any of its partitions. Unless it fetches one offset repeatedly, it is unknown which
+ * partition has the record.
+ */
 function joinedCause(all: readonly WaitingCause[]): LagCause {
   const repeated = all.filter(({ repeats }) => repeats);
   const candidates = repeated.length > 0 ? repeated : all;
@@ -147,7 +150,7 @@ function joinedCause(all: readonly WaitingCause[]): LagCause {
 
 const isStuck = ({ kind }: LagCause): boolean => kind === 'stuck' || kind === 'no commit';
 
-/** Between its members, a group without offsets has no partitions whose leaders could tell more. */
+/** While a group without offsets has no members, it has no partitions whose leaders could give more facts. */
 function endsUncommitted(group: GroupLag): LagCause[] {
   const [last, before] = group.departures;
   const isRepeated = last !== undefined && before !== undefined && before.agoMs - last.agoMs >= MIN_WATCH_MS;
@@ -218,7 +221,7 @@ function waitingCause(group: GroupLag, each: ExaminedPartition, watch: LagWatch)
   );
 }
 
-/** A consumer that crashes or hangs is no member for much of the time. */
+/** A consumer that crashes or hangs is outside its group for much of the time. */
 function formerMemberFinding(group: GroupLag, each: ExaminedPartition): string | undefined {
   const { crashed, silent, ageMs = 0 } = each;
   if (crashed !== undefined && isRestarting(group))

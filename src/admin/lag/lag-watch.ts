@@ -4,7 +4,7 @@ import { CommitRhythm, type Pause } from './commit-rhythm.ts';
 import type { NextRecord } from './next-records.ts';
 import { isRebalancing, RebalanceHistory } from './rebalance-history.ts';
 
-/** Two intervals of `auto.commit.interval.ms`. An offset that stands for a shorter time means nothing. */
+/** Two intervals of `auto.commit.interval.ms`. An offset that is unchanged for a shorter time is no sign of a problem. */
 export const MIN_WATCH_MS = 10_000;
 /** Rates and rebalances are those of this last time, ms. */
 const WINDOW_MS = 120_000;
@@ -51,7 +51,7 @@ export interface Pace {
   readonly consumed: number;
 }
 
-/** Remembers how a group has changed. Kafka's APIs tell only its present state. */
+/** Remembers how a group has changed, because Kafka's APIs return only its current state. */
 export class LagWatch {
   rhythm = new CommitRhythm();
   /** By member id: when it last committed a large amount of work in any partition. */
@@ -102,7 +102,7 @@ export class LagWatch {
         this.#addPause(pause, passed, each.member?.memberId, atMs);
       }
       const same = old?.offset === offset ? old : undefined;
-      // A lag of only transaction markers and aborted records is none, until the partition grows.
+      // A lag that consists only of transaction markers and aborted records counts as zero, until the partition grows.
       const hadOnlyMarkers = same?.reading?.next === null;
       const reading = hadOnlyMarkers && same.reading?.end !== end ? undefined : same?.reading;
       const waiting = hadOnlyMarkers || each.unread.records === 0 ? 0 : (each.lag ?? each.uncommitted);
@@ -135,8 +135,8 @@ export class LagWatch {
   }
 
   /**
-   * Takes over what the brokers know of the past. Their pauses replace those that were seen, so that all watches agree.
-   * @param standing with the time since they stand, and the records that had arrived by their last poll
+   * Takes over the history that the brokers have. Their pauses replace the observed ones, so that all watches agree.
+   * @param standing the partitions without progress, with the time since their last commit and the records that had arrived by their last poll
    */
   recall(
     standing: readonly (PartitionLag & { readonly agoMs: number; readonly work: number })[],
@@ -170,7 +170,7 @@ export class LagWatch {
     return this.#rebalances.repeatsSince(this.#nowMs - WINDOW_MS);
   }
 
-  /** Whether consumers commit that assign partitions themselves, and so are no members. */
+  /** Whether the group gets commits from consumers that assign partitions themselves, and so are not members. */
   get hasOutsideCommits(): boolean {
     return this.#nowMs - this.#outsideCommitMs < WINDOW_MS;
   }
@@ -221,7 +221,7 @@ export class LagWatch {
     return this.#nowMs - (this.#partitions.get(partitionName(partition))?.standsSinceMs ?? this.#nowMs);
   }
 
-  /** The time since the member of the partition was working off a backlog. Most clients take one partition after the other. */
+  /** The time since the member of the partition last processed a backlog. Most clients take one partition after the other. */
   unoccupiedForMs({ member }: PartitionLag): number {
     return this.#nowMs - (this.#busyAt.get(member?.memberId ?? '') ?? -Infinity);
   }

@@ -1,4 +1,4 @@
-/** What each group has not read: the one account for commands and console. */
+/** Computes the records that each group has not read, for both the commands and the console. */
 import { mapInSlices } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import {
@@ -226,7 +226,7 @@ function distinctPartitions(all: readonly TopicPartition[]): TopicPartition[] {
   return all.filter((each) => lastOf(each) === each);
 }
 
-/** librdkafka fetches ahead until it leaves its group, and a leader needs 10 s to call it silent. */
+/** librdkafka fetches ahead until it leaves its group, and a leader needs 10 s to report a consumer as silent. */
 const hasJustLeft = ({ hasTimedOut, agoMs }: Departure): boolean => !hasTimedOut && agoMs < 15_000;
 
 /** @param share a share group has finished some records after its start offset, so its brokers tell the lag */

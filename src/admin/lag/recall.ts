@@ -1,6 +1,6 @@
 /**
- * Tells a watch what has happened before it began, so that a command gives the verdict of a console that has been open for long. The
- * coordinator knows when the group has committed, and the timestamps of the records say what was waiting then.
+ * Gives a watch the history from before its start, so that a command reaches the same verdict as a console that has been open for long. The
+ * coordinator knows when the group has committed, and the timestamps of the records show which records were waiting then.
  */
 import {
   asValue,

@@ -9,7 +9,7 @@ export function writeNamedFile(path: string, text: string, options?: WriteOption
   replace(path, text, options);
 }
 
-/** Shows a wrong path before the work begins, and keeps the report of an earlier run from standing for one that is killed. */
+/** Called before the work begins, so that a wrong path fails early, and so that a killed run does not leave the report of an earlier one. */
 export function clearNamedFile(path: string): void {
   writeNamedFile(path, '');
   diskFileSystem.remove(path);

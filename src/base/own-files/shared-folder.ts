@@ -8,7 +8,7 @@ import { ForeignFileError, makeFolderOf, replace, type WriteOptions } from './re
 
 const LIST = '.ottla-files';
 const LIST_HEAD = '# Ottla replaces and deletes only these files, and only while they have one of these checksums.\n';
-/** Stands for the checksum of a log, which grows. */
+/** Replaces the checksum for a log, because a log keeps growing. */
 const LOG_MARK = 'log';
 const LOG_NAME = /\.log(\.1)?$/;
 
@@ -102,7 +102,7 @@ export class SharedFolder {
     return appendTo(path);
   }
 
-  /** Deletes the files of Ottla with such names. A list can come with a repository, so it alone never decides. */
+  /** Deletes Ottla's files with such names. The list alone is no reason to delete a file, because it can come from a repository. */
   remove(isWanted: (name: string) => boolean): void {
     const lines = this.#readList();
     const names = new Set(lines.map(nameIn).filter(isWanted));

@@ -15,7 +15,7 @@ import { PROJECT_FILE } from '../../project/index.ts';
 
 /** The exit code of a preview that has found a difference. 1 and 2 mean that nothing was compared. */
 const EXIT_DIFFERENT = 3;
-/** The same if `--execute` could not remove a difference, such as a schema that the registry refuses. */
+/** The exit code if `--execute` could not remove a difference, such as a schema that the registry refuses. */
 const EXIT_IMPOSSIBLE = 4;
 
 const MARKS = { change: '+', impossible: '!', kept: ' ', drift: '~' } as const;

@@ -27,7 +27,7 @@ async function exportToFile(
   { records, cluster: hasCluster }: { readonly records?: number; readonly cluster: boolean },
 ): Promise<void> {
   const { output, terminal } = session;
-  // A topic's name or a slip of the shell's completion would replace another file.
+  // A topic's name or a wrong completion of the shell in this place would replace an unrelated file.
   if (file !== undefined && !/\.(ya?ml|json)$/i.test(file))
     throw new Error(`${file} must end in .yaml or .json; without a file, the contents are printed`);
   const source = {

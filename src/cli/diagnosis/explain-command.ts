@@ -38,7 +38,7 @@ interface Question {
   readonly allow?: readonly string[] | undefined;
 }
 
-/** `--json` prints the list, which the history of a group does not have. */
+/** With `--json`, a command prints this list. The history of a group has no such list. */
 interface Answer {
   readonly text: string;
   readonly clients?: readonly ClientReport[];

@@ -65,7 +65,10 @@ async function restart(
   return result;
 }
 
-/** Only a broker can tell whether it takes the configs of a topic, or a schema. Resolves to an exit code. */
+/**
+ * Loads the contents into a test broker, because only a broker can tell whether it accepts a topic's configs or a schema. Resolves to an exit
+ * code.
+ */
 async function tryContents(folder: string): Promise<number> {
   const file = projectFileOf(folder);
   try {

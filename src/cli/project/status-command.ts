@@ -57,7 +57,7 @@ async function exportsOf(service: ProjectService, folder: string, user: string |
   );
 }
 
-/** Has no secret. */
+/** The result has no secret. */
 async function statusOf({ folder, pid, startedMs, isDetached, isReady, dataFolders, ...record }: ProjectRecord) {
   const service = isReady ? record.service : undefined;
   const { bootstrapServers, registryUrl, proxyUrl, consoleUrl, controlUrl, secureFolder } = service ?? {};

@@ -61,11 +61,11 @@ export interface Connection {
   readonly currentProfile?: string | undefined;
   /** For the user, if the project's broker decides which cluster this is. */
   readonly note?: string | undefined;
-  /** That of the project's broker. */
+  /** The cluster id of the project's broker. */
   readonly clusterId?: string | undefined;
   /** Whether neither the user nor a project has chosen the cluster. */
   readonly isDefault?: boolean;
-  /** Replace those of the terminal, because the access keys of IAM are no client properties. */
+  /** These variables replace those of the terminal, because the access keys of IAM are not client properties. */
   readonly variables?: NodeJS.ProcessEnv | undefined;
   /** Whether environment variables have chosen the cluster. */
   readonly isFromVariables?: boolean;

@@ -10,7 +10,7 @@ import { profileNamed, readProfiles, writeProfiles } from './profile-file.ts';
 import type { Session } from './session.ts';
 import { HIDDEN } from '../../base/index.ts';
 
-/** Other values may be secret, also under a misspelt name. */
+/** Other values are hidden because they may be secret, also under a misspelt name. */
 const SHOWN =
   /^(bootstrap\.|metadata\.broker|security\.protocol|sasl\.(mechanisms?|username)$|client\.id)|\.(location|type|ms|url)$/;
 
@@ -61,7 +61,7 @@ async function set(
   await output.result({ name, brokers: servers }, `Saved profile ${name}.${advice}`);
 }
 
-/** A profile is used in other folders too. */
+/** Makes paths absolute, because a profile is also used from other folders. */
 function withAbsolutePaths(properties: Properties, folder: string): Properties {
   const readsFiles = (provider: string): boolean =>
     /\.(File|Directory)ConfigProvider$/.test(properties.get(`config.providers.${provider}.class`) ?? '');

@@ -95,7 +95,7 @@ export class Session {
     return this.#stopping.signal;
   }
 
-  /** Sets the exit code if a signal has stopped the work, so that a script does not take a part for the whole. */
+  /** Sets the exit code if a signal has stopped the work, so that a script does not mistake a partial result for a complete one. */
   reportInterruption(): void {
     if (this.#stopping.signal.reason === INTERRUPTED) this.terminal.exitCode = INTERRUPTED;
   }
@@ -111,7 +111,7 @@ export class Session {
     this.#client?.close();
   }
 
-  /** Only for a terminal, because a script can take any text on stderr for a problem. */
+  /** Prints only in a terminal, because a script may treat any text on stderr as a problem. */
   readonly #noteDelay = ({ code, message }: KafkaError): void => {
     if (this.terminal.stderr.isTTY !== true || this.#notedDelays.has(code)) return;
     this.#notedDelays.add(code);

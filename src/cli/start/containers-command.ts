@@ -24,7 +24,7 @@ export const containersCommand = (): Command =>
       return serveContainers({ ...flags, ...(images && { images }), testKit });
     });
 
-/** The switch needs nothing else of the file, so it goes on if that cannot be read. */
+/** `ottla-switch` needs nothing else from the project's file, so it continues if the file cannot be read. */
 async function imagesOfProject(): Promise<StartFlags['images']> {
   const path = projectFileOf('.');
   try {

@@ -91,7 +91,7 @@ export function huntCommand(): Command {
         return command.error(`error: --${name}: ${messageOf(error)}`);
       }
     };
-    // PGHOST and PGPORT both name the same one.
+    // PGHOST and PGPORT both name the same dependency.
     const named = parsed('dependency', (text) => dependencyOf(text, process.env));
     const dependencies = [...new Map(named.map((each) => [each.name, each])).values()];
     const chosen = flags.only && { scenarioIds: parsed('only', (text) => text.split(',').flatMap(idsNamed)).flat() };

@@ -170,7 +170,7 @@ export function startCommand(): Command {
       return serveRequests({ readFlags, testKit, warnings: unknownVariables(process.env) });
     }
     const start = await readStart(flagsOf(command), 'start', readContents).catch(exitOnUserError);
-    // A compose file may refer to them, and its brokers do not read them.
+    // A compose file may refer to these variables, and its brokers do not read them.
     if (start.options.mode !== 'compose') forgetClientVariables(process.env);
     return launch({ ...start, warnings: [...unknownVariables(process.env), ...start.warnings] }, testKit);
   });
@@ -191,7 +191,7 @@ function readFlags(flags: readonly string[]): StartFlags | undefined {
 /** Ends the command if its flags contradict each other. */
 export function flagsOf(command: Command): StartFlags {
   const flags = command.opts<StartFlags>();
-  // Their variables may be meant for another command.
+  // Only flags count here, because the variables of these options may be meant for another command.
   const [ofConsole, ofProxy] = ['--console-', '--proxy-'].map((prefix) =>
     command.options.find(
       (each) => each.long?.startsWith(prefix) && command.getOptionValueSource(each.attributeName()) === 'cli',

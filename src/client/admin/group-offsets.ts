@@ -56,7 +56,7 @@ export interface GroupOffsets extends Outcome {
   readonly groupId: string;
   /** Sorted. Empty for a missing group. */
   readonly offsets: readonly CommittedOffset[];
-  /** On request, the last few, the latest first. Only Ottla's brokers tell them. */
+  /** The last few members that the group has lost, the latest first. Only Ottla's brokers return them, on request. */
   readonly departures?: readonly Departure[];
 }
 
@@ -132,7 +132,7 @@ async function fetchOffsets(
   });
 }
 
-/** For how long the group has had members, and when its offsets have moved since. Only Ottla's brokers tell that. */
+/** For how long the group has had members, and when its offsets have changed since. Only Ottla's brokers return this. */
 export async function commitHistory(
   client: Client,
   groupId: string,
@@ -148,7 +148,7 @@ export async function commitHistory(
   return groups[0] ?? { activeMs: 0, commits: [] };
 }
 
-/** Those of the partitions for which an open transaction holds an offset of the group. */
+/** The partitions for which an open transaction holds an offset of the group. */
 export async function offsetsInTransactions(
   client: Client,
   { groupId, type }: Pick<ListedGroup, 'groupId' | 'type'>,

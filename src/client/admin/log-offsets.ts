@@ -45,7 +45,7 @@ export const isolationLevel = (isolation: Isolation | undefined): number => (iso
 export interface ListedOffset extends PartitionOffset, Outcome {
   readonly timestamp: number;
   readonly leaderEpoch: number;
-  /** The time since the last write to the partition. Only Ottla's brokers tell it, with `withFirstFetches`. */
+  /** The time since the last write to the partition. Only Ottla's brokers return it, with `withFirstFetches`. */
   readonly quietMs?: number;
 }
 

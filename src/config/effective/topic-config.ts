@@ -16,7 +16,8 @@ export function topicConfig(broker: BrokerConfig, own: Properties): TopicConfig 
     const synonym = topicSynonyms[definition.name as TopicConfigName];
     values.set(definition.name, resourceValue(definition, own, broker, synonym));
   }
-  // As in Kafka 3.6, a difference stands for each limit that has its default (LogConfig.getMessageTimestampBeforeMaxMs).
+  // As in Kafka 3.6, `message.timestamp.difference.max.ms` replaces each of the two limits that has its default
+  // (LogConfig.getMessageTimestampBeforeMaxMs).
   for (const difference of imitatesBeforeKafka4(broker) ? timestampDifferences(broker, own) : [])
     for (const name of TIMESTAMP_LIMITS) if (Number(values.get(name)) >= 2 ** 63) values.set(name, Number(difference));
   // `topicConfigs` defines both the parser and the type of each name.

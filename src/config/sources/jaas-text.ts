@@ -23,6 +23,6 @@ export function jaasText(module: string, options: readonly JaasOption[] = []): s
 /** An option of Ottla's login modules. Its value is the key of `generatedPassword`. */
 export const PASSWORD_KEY_OPTION = 'ottla_password_key';
 
-/** It stays the same over restarts, and tells nothing about the key. */
+/** The password stays the same over restarts, and reveals nothing about the key. */
 export const generatedPassword = (key: string, user: string): string =>
   process.getBuiltinModule('node:crypto').createHmac('sha256', key).update(user).digest('base64url');

@@ -507,7 +507,7 @@ describe('init commands', () => {
   });
 });
 
-describe('the start tells of', () => {
+describe('the start reports', () => {
   test('a listener that sends its clients to a port that is not published', async () => {
     expect((await read({ kafka: kafka({}, { ports: ['19092:9092'] }) })).warnings).toEqual([
       expect.stringContaining('is published on port 19092, but sends its clients to port 9092'),

@@ -1,7 +1,10 @@
-/** When the offsets of groups with members have moved. Kafka's APIs show only the present ones, and so cannot tell a pause from a hang. */
+/**
+ * The times at which groups with members have changed their offsets. Kafka's APIs show only the current offsets, which cannot distinguish a
+ * pause from a hang.
+ */
 import type { GroupEvent } from '../group-events.ts';
 
-/** As many as a client needs for the rhythm of a group. */
+/** Enough commits for a client to estimate the commit interval of a group. */
 const KEPT_COMMITS = 32;
 
 interface Commit {
@@ -15,7 +18,7 @@ interface History {
   readonly sinceMs: number;
   /** By topic and partition. */
   readonly last: Map<string, Map<number, Commit>>;
-  /** The latest ones that a later commit has replaced. */
+  /** The latest commits that a later commit has replaced. */
   readonly earlier: Commit[];
 }
 

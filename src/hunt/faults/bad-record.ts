@@ -21,7 +21,7 @@ const BYTE_CLASSES = ['0123456789', 'abcdef', 'ABCDEF', 'ghijklmnopqrstuvwxyz', 
 /** Even bytes below 128 are the end of a positive number, in Avro's encoding as in Kafka's. */
 const NUMBER_ENDS = Array.from({ length: 64 }, (_, at) => 126 - 2 * at);
 
-/** A key like those of the input that none of them is. A tombstone for a key in use would rightly delete results. */
+/** A key that has the form of the input's keys, but equals none of them. A tombstone for a key in use would rightly delete results. */
 export function unusedKey(keys: readonly Buffer[]): Buffer {
   const used = new Set(keys.map((key) => key.toString('latin1')));
   const model = keys.reduce((longest, key) => (key.length > longest.length ? key : longest));
@@ -68,7 +68,7 @@ const badRecord = (rule: Rule): BadRecord => ({
   }),
 });
 
-/** One follows a good record in the same step of the input. Another precedes the last record, whose loss no update can hide. */
+/** One bad record follows a good record in the same step of the input. Another precedes the last record, so that no later update can hide its loss. */
 const planOf =
   (form: Form) =>
   (aim: Aim): BadRecord[] => {

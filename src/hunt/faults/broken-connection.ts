@@ -85,7 +85,7 @@ const requestsFor = ({ dependencies }: Observed, name: string): readonly Relayed
 function plan(aim: Aim): (BrokenConnection | DependencyFailure)[] {
   const input = readInput(aim);
   return earlyCalls(aim).flatMap(({ dependency, call }): (BrokenConnection | DependencyFailure)[] => {
-    // Nothing tells the records of a command apart. The distances differ, so that one lost response hits a commit.
+    // The records of a command cannot be told apart. The distances between the breaks differ, so that one lost response hits a commit.
     if (input.length === 0)
       return [0, 5, 11, 18, 26].map((more) => failure({ dependency, call: call + more, fail: 'cut' }));
     // A record on its own can cause as many requests as a whole step of the calm run.

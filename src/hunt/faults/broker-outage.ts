@@ -75,7 +75,7 @@ const outage = (rule: Rule): BrokerOutage => ({
 });
 
 function outageAt(aim: Aim, target: Target | undefined, seconds: number, closes: boolean): BrokerOutage[] {
-  // A consumer notices a partition without a leader hardly at all.
+  // A consumer hardly notices a partition without a leader.
   const isClosing = closes || target?.api !== 'Produce' || !target.isAnswered;
   return earlyRequests(aim, target).map((request) =>
     outage({ ...request, outage: `${seconds} s`, ...(isClosing && { close: 'before' }) }),

@@ -94,8 +94,8 @@ const scenario = (
 });
 
 /**
- * The first request after a delivery of several records fails late, so that those of the later records have succeeded by then. The
- * numbers of requests vary between runs, so two more fail at other distances.
+ * The first request after a delivery of several records fails late, so that the requests for the later records have succeeded by then. The
+ * numbers of requests vary between runs, so two more requests fail at other distances.
  */
 function failedRequests(aim: Aim): DependencyFailure[] {
   const { history, dependencies } = aim.second;

@@ -41,9 +41,9 @@ function isBeforeHeartbeat({ heartbeatsMs }: Stage['history']): boolean {
 }
 
 /**
- * The old instance goes on working while the new one starts, so that what the new one loads at its start gets stale. Half of the
- * remaining steps come in that time: spread over the start, and the last of them when the new instance asks to join. One more
- * comes just before the old instance learns of the rebalance, so that it has unfinished records then.
+ * The old instance keeps working while the new one starts, so that the state which the new one loads becomes stale. Half of the remaining
+ * steps are spread over that start, and the last of them is sent when the new instance asks to join. One more step is sent just before the old
+ * instance learns of the rebalance, so that it has unfinished records then.
  */
 function rollingInput({ app, history }: Stage): (stepsLeft: number) => boolean {
   let start: { readonly atMs: number; readonly steps: number } | undefined;

@@ -40,7 +40,7 @@ export interface Stage {
   /** By the name of a dependency, or `REGISTRY`. */
   readonly relays: ReadonlyMap<string, Relay>;
   readonly isOver: () => boolean;
-  /** Tells the timeline what the fault does, by default now. `request` is the request to a dependency at which it begins. */
+  /** Adds the fault's action to the timeline, by default at the current time. `request` is the request to a dependency at which the fault begins. */
   readonly tell: (text: string, details?: { readonly atMs?: number; readonly request?: RelayedRequest }) => void;
 }
 

@@ -24,7 +24,7 @@ type Rule = (AtRequest | AtDependency) & { readonly freeze: true };
 
 export type Freeze = FaultOf<'freeze', Rule>;
 
-/** The request arrives only when the instance has woken up. It begins new work, so that the instance holds no locks. */
+/** The request arrives only after the instance is resumed. It is the first request of new work, so the frozen instance holds no locks. */
 function atDependency({ dependency, call }: AtDependency, { app, relays, tell }: Stage): Effect {
   let isDone = false;
   relays.get(dependency)?.intercept((number, request, isNewWork) => {

@@ -35,8 +35,8 @@ const KINDS: readonly FaultKind<Fault>[] = [
 ];
 
 /**
- * By the bugs of the compat suite and the manual that each finds for a second of its run. A bug counts mainly for the first kind that
- * finds it. Kinds with many faults in one run count less, because their findings need replays.
+ * Sorted by the number of bugs of the compat suite and the manual that each kind finds per second of its run. A bug counts mainly for the
+ * first kind that finds it. Kinds with many faults in one run count less, because their findings need replays.
  */
 const ORDER = `
   dependency-restart dependency-failed-request registry-lookup kill-after-commit kill-before-commit tombstone sigterm freeze
@@ -44,7 +44,7 @@ const ORDER = `
   failing-writes bad-record kill-at-work turbulence broker-outage registry-subject dependency-stall
   dependency-long-outage broker-long-outage broker-longest-outage`.split(/\s+/);
 
-/** In the order of a search. */
+/** All scenarios, in the order in which a search tries them. */
 export const SCENARIOS: readonly Scenario<Fault>[] = KINDS.flatMap(({ scenarios }) => scenarios).sort(
   (one, other) => ORDER.indexOf(one.id) - ORDER.indexOf(other.id),
 );

@@ -73,7 +73,7 @@ test('a connection breaks before and after each request that two records cause',
   );
 });
 
-test.each([1, 2, 3, 4, 5])('the request that fails alone is the first of a batch, in round %i', (round) => {
+test.each([1, 2, 3, 4, 5])('in round %i, the single failing request is the first of a batch', (round) => {
   const deliveries = Array.from(
     { length: 10 },
     (_, at) => ({ atMs: 100 * at, from: 2 * at, to: 2 * at + 2 }) as FetchedRange,

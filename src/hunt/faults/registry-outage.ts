@@ -14,7 +14,7 @@ const OUTAGE = '10 s';
 const NOTE = 'A version that ottla hunt has registered.';
 
 interface Rule {
-  /** How long it is away. The outage begins at the first request of the application after the input or the new schema has begun. */
+  /** The duration of the outage. It begins at the first request of the application after the input or the new schema has begun. */
   readonly registryOutage: string;
   /** It waits for the request with this number. */
   readonly call?: number;

@@ -64,7 +64,7 @@ export interface Caller {
   link: Link;
 }
 
-/** What the connections that outlive the command have done. They belong to `--app`. */
+/** The activity of the connections that outlive the command, which belong to `--app`. */
 export interface Application {
   /** Stable names of topics. `writes` can have `RESULTS`. */
   readonly reads: ReadonlySet<string>;
@@ -87,10 +87,10 @@ export interface Event {
 
 export const idOf = ({ topicName, bytesHash }: Written): string => `${topicName} ${bytesHash}`;
 
-/** Whether it cannot be parsed, or is a tombstone. */
+/** Whether the record cannot be parsed, or is a tombstone. */
 export const isBad = ({ value }: Written): boolean => value === null || value.includes(BAD_VALUE);
 
-/** The history of a run that goes on. */
+/** The history of a run that has not ended yet. */
 export class OpenHistory {
   /** What a consumer with `read_committed` gets, in the order of each partition. */
   readonly stored: StoredRecord[] = [];

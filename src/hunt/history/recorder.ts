@@ -94,7 +94,7 @@ export class Recorder implements Check {
     return this.#account.members.connected().length > 0;
   }
 
-  /** The stable names of the topics that open connections have fetched, or that any has. */
+  /** The stable names of the topics that open connections have fetched, or that any connection has fetched. */
   fetchedTopics(by: 'open connections' | 'any connection'): Set<string> {
     const { fetches } = this.#account;
     const topics =

@@ -3,7 +3,7 @@ import { kindsFor, plansFrom, SEEDS_OF_ALL_KINDS } from '../faults/plans.ts';
 import type { HuntFlags, HuntOptions } from '../results/options.ts';
 import type { Baseline, Plan } from '../results/run.ts';
 
-/** Of `--time`. The rest is for the replays or the control. */
+/** A share of `--time`. The rest is for the replays or the control. */
 export const SHARE_OF_SEARCH = 2 / 3;
 /** Runs with turbulence take longer than the others. */
 const MARGIN = 1.5;

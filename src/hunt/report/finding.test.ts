@@ -178,7 +178,7 @@ test.each([
   expect(report).toContain(sentence);
 });
 
-test('follows the missing line whose input came first', () => {
+test('the timeline follows the missing line with the earliest input', () => {
   expect(reportOf(DEPOSITS, 'o-3,o-2,o-1', 'o-1', {}, ONCE)).toMatch(/^Expected: the text "o-2"/);
 });
 
@@ -190,7 +190,7 @@ test('says that a result was there before a restart', () => {
 test.each([
   [0, 'instance 1 exits with 0'],
   [143, 'instance 1 ends'],
-])('tells the exit code %i of a shell as "%s"', (exitCode, text) => {
+])('describes the exit code %i of a shell as "%s"', (exitCode, text) => {
   const instances = RESTART.instances.with(0, { startMs: 0, endMs: 2_000, exitCode, output: [] });
   expect(lossOf({ instances }, TWICE)).toContain(`2.00 s  ${text}\n`);
 });
@@ -220,7 +220,7 @@ test.each([
   ],
   ['Heartbeat', 71_000, '2.00 s  instance 1 sends its last Fetch request, and gets no error. It still runs at 72.00 s'],
   ['Fetch', 71_000, undefined],
-])('shows since when an instance is silent whose last request is %s at %i ms', (lastApi, lastMs, expected) => {
+])('shows when an instance went silent, if its last request is %s at %i ms', (lastApi, lastMs, expected) => {
   const link = { openedMs: 0 };
   const requests = [
     ['Fetch', 2_000],
@@ -245,7 +245,7 @@ test.each([
   expect(report.match(/^All .*/gm)).toEqual(expected);
 });
 
-test('shows a wrong total in a standstill as it is', () => {
+test('reports a wrong total as wrong, also if the service stands still', () => {
   expect(reportOf(DEPOSITS, 'ann 60', 'ann 57', STANDSTILL, {})).toContain('Actual:   the text "ann 57"');
 });
 
@@ -253,7 +253,7 @@ test.each([
   [{ runs: 3, failures: 3 }, /^Smallest set of faults \(1 of 4\):\n.*"kill".*\nWith them, 3 of 3 replays failed\.$/],
   [{ runs: 3, failures: 0, uncompared: 1 }, /0 of 3 replays failed, and 1 could not be compared\.\nSo a pass/],
   [{ isSmallest: false }, /so far[^]*Fewer may be enough.*\nNo time was left/],
-])('tells the replays %j', (counts, expected) => {
+])('describes the replay results %j', (counts, expected) => {
   const faults = [faultOf({ api: 'Fetch', call: 1, kill: 'after' })];
   const text = describeReplays({ faults, isSmallest: true, runs: 0, failures: 0, uncompared: 0, ...counts }, 4).join(
     '\n',

@@ -9,7 +9,7 @@ import type { Verdict } from '../results/verdict.ts';
 import { coverageOf, idleMs } from './coverage.ts';
 import { inconclusive, type Result } from './result.ts';
 
-/** From this size on, the input can be why no time is left for faults. */
+/** From this size on, a large input can be the reason why no time is left for faults. */
 const MANY_RECORDS = 200;
 
 /** The kind of the runs with `--faults`. */

@@ -14,7 +14,7 @@ import { applicationFilter, consumptionIn, endMsOf, instancesOf, type Trace } fr
 /** A client in a loop can send thousands. Faults and lines of the log have no limit. */
 const MAX_REQUESTS = 100;
 const SLOW_RESPONSE_MS = 1_000;
-/** By SIGKILL and SIGTERM. A launcher such as npm can end like this although its service has not. */
+/** The exit codes for SIGKILL and SIGTERM. A launcher such as npm can end with one of them although its service still runs. */
 const EXITS_BY_SIGNAL: readonly unknown[] = [137, 143];
 /** A restart or a rebalance repeats a request once or twice. */
 const MIN_REPEATS = 3;
@@ -105,7 +105,7 @@ function responseOf({ isAnswered, tookMs = 0 }: RelayedRequest): string {
   return tookMs < SLOW_RESPONSE_MS ? 'a response' : `a response after ${(tookMs / 1_000).toFixed(1)} s`;
 }
 
-/** For a standstill: the requests that come again and again after the last progress. Those that fail, or else the most frequent ones. */
+/** For a standstill: the requests that repeat after the last progress. Prefers failing requests, and otherwise takes the most frequent ones. */
 function repeatedRequests(run: Run): Event[] {
   const sinceMs = progressMsOf(run.history);
   const all = [...run.history.responses.values()]
@@ -179,7 +179,7 @@ const hasWord = (text: string, word: string): boolean =>
     .slice(1)
     .some((rest) => !/^\d/.test(rest));
 
-/** A bad record stays in its partition, and the memory of an instance stays lost. */
+/** These faults have lasting effects: a bad record stays in its partition, and the memory of a killed instance stays lost. */
 const lastsUntilMs = ({ atMs, fault }: FaultEvent): number =>
   fault.isBadInput || fault.endsApplication ? Infinity : atMs + (fault.durationMs ?? 0);
 

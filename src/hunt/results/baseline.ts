@@ -57,7 +57,7 @@ function fallsSilent({ requests }: Relayed, { history: { deliveries } }: Run): b
   return requests.every(({ atMs }) => atMs < halfMs);
 }
 
-/** Why nothing can be learnt from a calm run, and what to do. */
+/** Why a calm run is unusable, and what the user can do. */
 export function calmFailureOf(
   run: Run,
   { app, results, words }: HuntOptions,
@@ -148,7 +148,7 @@ export function calmFailureOf(
 export const amountOf = ({ name, records }: ExpectedTopic): string =>
   `${counted(records.length, name === RESULTS ? 'line' : 'record')} of ${name}`;
 
-/** What is compared. That leaves out the records of `--input`, which no fault affects. */
+/** The results that are compared. The records of `--input` are left out, because no fault affects them. */
 export function comparedOf({ expected, second: run }: Baseline): string[] {
   const isInput = (name: string): boolean =>
     run.input.some(([topic]) => topic === name) && !run.application.writes.has(name);

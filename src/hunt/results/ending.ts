@@ -8,7 +8,7 @@ import type { Baseline, Ending, Plan } from './run.ts';
 import { amountsIn, hasGoneOn, progressMsOf, standstillIn } from './standstill.ts';
 import { showsLastInput } from './totals.ts';
 
-/** What a timer of the application can be later than in the calm runs. */
+/** How much later than in the calm runs a timer of the application may fire. */
 const TIMER_MARGIN_MS = 2_000;
 
 /** What the application has done with the topics that it reads. */
@@ -110,7 +110,7 @@ function hasLeftGroup(state: RunState, baseline: Baseline): boolean {
   return Math.min(nowMs - app.memberMs, idleMsOf(state)) > waitMs;
 }
 
-/** To stop at a bad record is no failure, so it is not worth a long wait. Infinity for other runs. */
+/** Stopping at a bad record is not a failure, so such a run gets only a short wait. Infinity for other runs. */
 function stopMs({ flags, plan, baseline, app }: RunState): number {
   if (baseline === undefined || app === undefined || flags.failOnStop) return Infinity;
   if (!hasBadInput(plan)) return Infinity;

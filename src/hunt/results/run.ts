@@ -40,7 +40,7 @@ export type Ending =
   | 'never fetched'
   | 'survived';
 
-/** All that the hunt knows of a run that is over. */
+/** All facts about a finished run. */
 export interface Run extends Observed {
   readonly plan: Plan;
   readonly ending: Ending;
@@ -76,7 +76,10 @@ export interface Run extends Observed {
 export interface Baseline {
   readonly expected: Expected;
   readonly first: Run;
-  /** The first run may have compiled the application, so this one says more about its pace. It is the first while there is no other. */
+  /**
+   * The second calm run, which shows the application's pace better, because the first may have included a compilation. It is the first run until
+   * there is a second.
+   */
   readonly second: Run;
   /** The calm runs that have checked a finding. */
   readonly later: readonly Run[];

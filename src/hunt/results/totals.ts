@@ -40,12 +40,12 @@ function resultsOf({ stored, lines }: History, { writes }: Topics): StoredRecord
 }
 
 export interface Group {
-  /** Undefined if the result has no word that tells its input from the rest. */
+  /** Undefined if the result has no word that distinguishes its input records from the others. */
   readonly word: string | undefined;
   readonly inputs: readonly StoredRecord[];
 }
 
-/** Returns a function that finds the input records with a result's name: the one of its words that the fewest of them have. */
+/** Returns a function that finds the input records with a result's name. The name is the word of the result that the fewest input records have. */
 export function groupFinder(inputs: readonly StoredRecord[]): (result: Written) => Group {
   const pairs = inputs.flatMap((input) => [...new Set(columnsOf(input))].map((word) => ({ word, input })));
   const owners = new Map(
@@ -72,7 +72,7 @@ export function groupFinder(inputs: readonly StoredRecord[]): (result: Written) 
 
 export const areClose = (one: number, other: number): boolean => Math.abs(one - other) < PRECISION;
 
-/** What each input adds to a number: 1 if that is their count, or their number in one column if it is its sum. */
+/** What each input record adds to a number in the result: 1 for a count, or the record's value in one column for a sum. */
 export function amountsOf(total: number, inputs: readonly StoredRecord[]): number[] | undefined {
   if (total === inputs.length) return inputs.map(() => 1);
   const rows = inputs.map(columnsOf);

@@ -40,7 +40,7 @@ export interface Verdict {
   readonly uncompared?: string | undefined;
 }
 
-/** A command that merely fails says less than a run that shows what has happened to a record. */
+/** A run that shows what happened to a record is preferred to one in which the command merely fails. */
 export const isOnlyCommandFailure = ({ problem, run }: Verdict): boolean =>
   problem?.kind === 'failure' && run.exitCode !== 0;
 

@@ -7,7 +7,7 @@ import { PARTITIONS } from '../service/input-order.ts';
 /** Some mistakes need several partitions. All topics get the same number, because a join needs that. */
 const DEFAULT_PARTITIONS = '3';
 
-/** The faults need three brokers, and the hunt's own clients do not sign in. Says which settings of the files that leaves out. */
+/** The faults need three brokers, and the hunt's own clients do not sign in. Prints which settings of the files are ignored for these reasons. */
 export async function withClusterOfFiles(options: HuntOptions, say: (text: string) => void): Promise<HuntOptions> {
   if (options.projectPath !== undefined) say(`Using ${options.projectPath}`);
   const contents = await readAllContents(options.contents ?? [], process.env, options.projectPath);

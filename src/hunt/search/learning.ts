@@ -43,9 +43,9 @@ function commitsOnlyAtStop({ input, history, startMs, durationMs }: Run): boolea
 }
 
 /**
- * Resolves to the result of the hunt if the calm runs leave nothing to search for. A second run shows which values vary. If none
- * looks as if it could, that run waits until a run with faults differs from the first. A service that is written for one partition
- * would raise false alarms on several, because each fault changes the order in which it reads them.
+ * Resolves to the result of the hunt if the calm runs leave nothing to search for. A second calm run shows which values vary. If no value
+ * looks variable, that run is postponed until a run with faults differs from the first. A service that is written for one partition would
+ * raise false alarms on several, because each fault changes the order in which it reads them.
  */
 export async function learn(session: Session): Promise<Baseline | Result | { needsOnePartition: string }> {
   const { options, endMs, say } = session;
@@ -62,7 +62,7 @@ export async function learn(session: Session): Promise<Baseline | Result | { nee
   const amounts = amountsIn(history, application);
   const hasOwnWords = mayVary(history, application);
   let reordered: Run | undefined;
-  // If each record has a result with only its words, no order can matter.
+  // If each record has a result that consists only of that record's words, the order cannot matter.
   if (isSpread(first, options) && (hasOwnWords || amounts.results < amounts.inputs)) {
     say('calm run with the partitions in another order');
     reordered = await runTrial(options, { ...CALM, first, inputOrder: 'by partition' }, undefined, () => endMs);
@@ -77,7 +77,7 @@ export async function learn(session: Session): Promise<Baseline | Result | { nee
   return { needsOnePartition: 'the results depend on the order of records in different partitions' };
 }
 
-/** @param known an earlier baseline, whose lines are not said again */
+/** @param known an earlier baseline, whose lines are not printed again */
 export async function learnAgain(session: Session, first: Run, known?: Baseline): Promise<Baseline | Result> {
   const { options } = session;
   const { readyMs, printedMs } = first.application;

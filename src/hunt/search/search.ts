@@ -41,7 +41,7 @@ const survivalOf = ({ faultEvents }: Run): Result =>
     "Or name a command that kills it: --app 'docker run --rm --name service …' --kill 'docker kill service'",
   );
 
-/** Tries a plan, and says what has come of it. */
+/** Runs one plan, and prints its result. */
 export async function tryPlan(
   session: Session,
   baseline: Baseline,
@@ -155,7 +155,7 @@ export class Search {
     this.#tally.add(verdict, (verdict.run.plan as Numbered).kind?.name ?? GIVEN, this.baseline);
   }
 
-  /** Resolves to the first of at most `limit` runs that needs a closer look. The runs beside it are ended, and come again later. */
+  /** Resolves to the first of at most `limit` runs that needs a closer look. The runs beside it are ended, and are repeated later. */
   async #untilSuspect(limit: number): Promise<Verdict | undefined> {
     let suspect: Verdict | undefined;
     let isEnding = false;

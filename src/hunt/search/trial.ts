@@ -28,7 +28,7 @@ export const FIRST_START_MS = 20_000;
 
 const now = (): number => systemClock.elapsed();
 
-/** What is known when the programs still run. */
+/** The facts that are known while the programs still run. */
 type Watched = Pick<Run, 'startMs' | 'durationMs' | 'hasClient' | 'skipsPartition' | 'application'>;
 
 export const runTrial = (...settings: ConstructorParameters<typeof Trial>): Promise<Run> =>

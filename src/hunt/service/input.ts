@@ -73,7 +73,7 @@ export function stepsOf(input: Input, isSingle = false): number {
   return isSingle ? steps : Math.ceil(steps / RECORDS_PER_STEP);
 }
 
-/** A record to send, and what wants to know its place. */
+/** A record to send, and the callback that gets its partition and offset. */
 export interface Outgoing {
   readonly record: RecordToAppend;
   /** A consumer can get the record before the hunt gets the response, so the time is that of the request. */

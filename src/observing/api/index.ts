@@ -21,7 +21,7 @@ export type FindingKind =
 export interface FindingClient {
   /** Its `client.id`; empty if it sends none. */
   readonly id: string;
-  /** Such as `librdkafka 2.16.1`; empty if the client does not tell. */
+  /** Such as `librdkafka 2.16.1`; empty if the client does not send its name. */
   readonly library: string;
 }
 

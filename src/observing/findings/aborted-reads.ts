@@ -9,7 +9,7 @@ import type { Check, CheckContext } from './check.ts';
 import { FIXES } from './fixes.ts';
 import type { Report } from './report.ts';
 
-/** What a client id was sent without `read_committed` and is not checked yet, and the first request for that. */
+/** For a client id without `read_committed`: the delivered offsets that are not checked yet, and the first request for them. */
 interface Unchecked extends Place {
   readonly sent: OffsetRanges;
   readonly request: SeenRequest;

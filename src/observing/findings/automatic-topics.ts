@@ -106,6 +106,9 @@ interface Use {
   readonly isWritten: boolean | undefined;
 }
 
-/** Whether a topic could be the one that was meant: it has the records that a reader misses, or waits for those of a writer. */
+/**
+ * Whether a topic could be the one that the client meant: it has the records that a reader misses, or its readers wait for the records of a
+ * writer.
+ */
 const completes = (other: Use, { isRead }: Use): boolean =>
   isRead ? other.isWritten === true : other.isRead || other.isWritten === false;

@@ -59,7 +59,7 @@ test('another kind, client or topic is a new finding', () => {
   expect(notAccepted(baseline, [finding('producer-7', 'orders-v2'), ...others])).toEqual(others);
 });
 
-test('a second update learns of random letters that look like a word, and keeps the other entries', () => {
+test('a second update of the baseline generalizes a random name that looks like a word, and keeps the other entries', () => {
   const baseline = baselineOf([finding('shop', 'test-qzkxw'), finding('old', 'a')], [finding('shop', 'test-hbvmp')]);
   expect(baseline).toEqual([
     { kind: 'unsafe-acks', client: 'old', topics: ['a'] },
@@ -67,7 +67,7 @@ test('a second update learns of random letters that look like a word, and keeps 
   ]);
 });
 
-test('that nothing was checked cannot be accepted', () => {
+test('a baseline cannot accept the finding that nothing was checked', () => {
   const unchecked = { ...finding('', undefined, 'incomplete'), client: null };
   expect(notAccepted(baselineOf([unchecked]), [unchecked])).toEqual([unchecked]);
 });

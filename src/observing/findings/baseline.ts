@@ -63,8 +63,8 @@ export const notAccepted = <F extends Finding>(baseline: Baseline, findings: rea
   findings.filter((finding) => !baseline.some((entry) => accepts(entry, finding)));
 
 /**
- * Random letters can look like a word. They show in a second run, in which a name of the baseline is gone and a new one differs from it
- * in one part of the same length.
+ * A random name can look like a word. A second run reveals it: a name of the baseline is gone, and a new name differs from it in one part of
+ * the same length.
  */
 function widened(name: string, gone: readonly string[]): string {
   const partsOf = (each: string): string[] => each.split(/([-_.])/);
@@ -97,7 +97,7 @@ export function updateBaseline(path: string, baseline: Baseline, findings: reado
     findings.map(({ client }) => client?.id),
   );
   const added = notAccepted(baseline, findings).flatMap(({ kind, client, evidence: { kind: of, topic } }): Entry[] => {
-    // That nothing was checked is no finding to accept.
+    // A baseline cannot accept the finding that nothing was checked.
     if (client === null) return of === undefined ? [] : [{ kind, of }];
     const topics = topic === undefined ? undefined : [widened(namePattern(topic), goneTopics)];
     return [{ kind, client: widened(clientPattern(client.id), goneClients), topics }];

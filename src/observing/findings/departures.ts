@@ -25,7 +25,7 @@ const STALL_MS = 250;
 /** The reason in the LeaveGroup request of Java's consumer (KIP-800). */
 const POLL_TIMEOUT = /poll timeout has expired/;
 
-/** What else can keep a member from its coordinator. */
+/** Other causes that can keep a member from reaching its coordinator. */
 type Surroundings = Pick<ObservedBrokers, 'now' | 'isCalmSince' | 'hasAdvancedSince'>;
 
 export class Departures implements Check {

@@ -1,4 +1,4 @@
-/** What mends each finding, in the words of the client's library. */
+/** The fix for each finding, in the terms of the client's library. */
 import type { Library } from '../traffic/clients.ts';
 
 export type Fix = Readonly<Partial<Record<Library, string>>> & { readonly other: string };

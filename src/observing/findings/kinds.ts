@@ -26,7 +26,7 @@ export const LONG_RUNNING_NOTE =
   'A long-running broker checks only refused-write, unsafe-acks, connection-churn, poll-interval-exceeded, left-without-leaving ' +
   'and needs-older-kafka. `ottla run` checks all kinds.';
 
-/** To allow a kind also allows that its check is incomplete. */
+/** Allowing a kind also allows the finding that its check is incomplete. */
 export const withoutAllowed = (findings: readonly Finding[], allow: readonly FindingKind[]): Finding[] =>
   findings.filter(({ kind, evidence }) => !allow.includes(kind) && !allow.includes(evidence.kind ?? kind));
 

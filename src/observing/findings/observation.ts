@@ -195,7 +195,7 @@ export class Observation {
     return this.#report.findings;
   }
 
-  /** What is a finding only with a setting of the client that no request shows. */
+  /** Possible findings, which depend on a setting of the client that no request shows. */
   doubts(): Finding[] {
     return this.#test?.unknownTopics.doubts.findings ?? [];
   }
@@ -303,7 +303,7 @@ export class Observation {
   }
 }
 
-/** The client is not to blame for what happens until this request has ended. */
+/** Until this request has ended, a failure is not attributed to the client. */
 function followFault(
   { client, link }: SeenRequest,
   begun: BegunRequest,

@@ -12,7 +12,7 @@ import { KINDS_OF_MEMBERS } from './departures.ts';
 import { FIXES } from './fixes.ts';
 import type { Report } from './report.ts';
 
-/** A start at `latest` behind the record at `skipped`. */
+/** A start at `latest` that has passed the record at `skipped`. */
 interface LateStart extends StartAtEnd {
   readonly groupId: string;
   readonly skipped: number;

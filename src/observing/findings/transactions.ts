@@ -125,7 +125,7 @@ export class Transactions implements Check {
       if (producer.open !== undefined && this.#hasTimedOut(producer.open)) producer.open = undefined;
   }
 
-  /** A producer that is still there is late only if real time has passed: an advance of the clock or an outage is not its fault. */
+  /** A connected producer is late only if real time has passed, because it has not caused an advance of the clock or an outage. */
   #reportIfProven(producer: Producer): void {
     const { open, links } = producer;
     if (open === undefined || !this.#hasTimedOut(open)) return;

@@ -32,7 +32,7 @@ export class UnknownTopics implements Check {
   readonly doubts = new Report();
   readonly #context: CheckContext;
   readonly #ofKafkaGo = new WeakMap<Link, 'connected' | 'joined'>();
-  /** By name, until the client has shown what it is. */
+  /** By topic name, until the client's requests show whether it is a producer or a consumer. */
   readonly #created: RecentMap<Created>;
 
   constructor(context: CheckContext) {

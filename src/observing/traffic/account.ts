@@ -15,8 +15,8 @@ export interface AccountListener extends FetchListener, OffsetListener, TopicLis
 }
 
 /**
- * The one record of what consumers have done, from a start or a reset to the next reset. Waits, findings and the hunt all ask it, so
- * that they cannot disagree.
+ * The single record of what consumers have done, from a start or a reset to the next reset. Waits, findings and the hunt all read it, so that
+ * they cannot disagree.
  */
 export class Account {
   readonly members: GroupMembers;

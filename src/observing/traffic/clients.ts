@@ -28,9 +28,9 @@ const LOOKUPS: ReadonlySet<number> = new Set(
   [OffsetFetch, ApiVersions, ListOffsets].map(({ request }) => request.apiKey),
 );
 
-/** What a kept `SeenRequest` costs, with its closed connection. */
+/** The memory of a kept `SeenRequest`, with its closed connection. */
 export const REQUEST_BYTES = 1_500;
-/** What a name in a list costs. */
+/** The memory of a name in a list. */
 export const NAME_BYTES = 100;
 
 /** All connections with the same client id. Several producers and consumers can share one. */

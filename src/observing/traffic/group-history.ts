@@ -6,7 +6,7 @@ import { nameDoubt, type NameDoubt } from './wrong-topic.ts';
 import type { Exchange } from './exchange.ts';
 
 const MAX_EVENTS = 200;
-/** What a step or a request costs, with its member id. */
+/** The memory of a step or a request, with its member id. */
 const EVENT_BYTES = 400;
 
 interface Step {

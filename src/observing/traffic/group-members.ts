@@ -24,7 +24,7 @@ export interface Member {
   /** Undefined if it is no consumer, or has joined an earlier run of the broker. */
   readonly joined: (Joining & { readonly request: SeenRequest }) | undefined;
   last: SeenRequest;
-  /** Whether its last response has let it go on, and it does not wait for one to JoinGroup or SyncGroup. */
+  /** Whether its last response had no error, and it does not wait for a response to JoinGroup or SyncGroup. */
   isServed: boolean;
   /** Whether its last request has no response yet. */
   isWaiting: boolean;
@@ -45,7 +45,7 @@ interface Group {
 
 export const memberKey = (groupId: string, memberId: string): string => `${memberId} ${groupId}`;
 
-/** The members of groups, with their connections, which no coordinator tells. */
+/** The members of groups, with their connections, which a coordinator does not know. */
 export class GroupMembers {
   readonly #stored: StoredRecords;
   readonly #members: RecentMap<Member>;

@@ -57,7 +57,7 @@ export interface OffsetListener {
   beganAtEnd(start: StartAtEnd): void;
 }
 
-/** A client between its question for an offset and its next fetch. */
+/** A client between its request for an offset and its next fetch. */
 interface Start extends Pick<StartAtEnd, 'groupId' | 'isNewMember'> {
   readonly latest?: { readonly offset: number; readonly request: SeenRequest };
 }

@@ -40,7 +40,7 @@ test('a producer is told only of the errors that its settings allow', () => {
   expect(errorsOf(events, 'none')).toEqual([]);
 });
 
-test('removed versions come first, and then a librdkafka whose SCRAM fails', () => {
+test('the report lists removed versions first, and then a librdkafka whose SCRAM fails', () => {
   const libraries = [
     'librdkafka 2.6.0',
     'librdkafka v2.10.1',

@@ -19,7 +19,7 @@ function watched() {
   return { waits, kindsAt };
 }
 
-test('a join is a wait from when it takes longer than an ordinary rebalance, until its response', () => {
+test('a join counts as a wait once it takes longer than an ordinary rebalance, and until its response', () => {
   const { waits, kindsAt } = watched();
   waits.requested(sender, 'JoinGroup', request);
   expect([kindsAt(6_000), kindsAt(11_000)]).toEqual([[], ['rebalance']]);

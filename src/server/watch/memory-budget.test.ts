@@ -21,7 +21,7 @@ test('maps share one limit, and lose the entries that were unused for longest', 
   expect(drops).toBeGreaterThan(0);
 });
 
-test('an entry that is set again or deleted gives its room back', () => {
+test('an entry that is set again or deleted frees its part of the budget', () => {
   const map = new MemoryBudget(50_000).map<number>(() => LARGE);
   map.set('kept', 0);
   for (let at = 0; at < 100; at++) {

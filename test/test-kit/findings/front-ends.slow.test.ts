@@ -49,7 +49,7 @@ test.each(Object.entries(FRONT_ENDS))('%s fails for a finding, unless its kind i
   expect(await failureOf(started, { allowed: [] } as FindingOptions)).toMatch(/has no allowed/);
 });
 
-test.each(['clear', 'reset'] as const)('%s forgets the findings, and asking does not', async (forget) => {
+test.each(['clear', 'reset'] as const)('%s removes the findings, and reading them does not', async (forget) => {
   const started = await broker({ topics: ['orders'] });
   await writeUnsafely(started, 'shop');
   expect([await kindsOf(started), await kindsOf(started)]).toEqual([['warning unsafe-acks'], ['warning unsafe-acks']]);
@@ -77,7 +77,7 @@ test('keeps 1,000 findings of a kind, says that there are more, and fails a test
   expect(text.split('\n').length).toBeLessThan(20);
 });
 
-test('a stopped broker refuses, instead of reporting nothing', async () => {
+test('a stopped broker refuses to give findings, instead of reporting none', async () => {
   const started = await broker();
   await started.stop();
   await expect(started.findings()).rejects.toThrow('the broker is stopped');

@@ -99,7 +99,7 @@ test('a suite without findings passes', async () => {
   expect([code, output]).toEqual([0, expect.not.stringContaining('ottla:')]);
 }, 120_000);
 
-test('a finding outlasts a process that is killed', async () => {
+test('a finding is reported although the process of its test was killed', async () => {
   const { output } = await run([], `await send(await start(), 'shop', 1); process.kill(process.pid, 'SIGKILL');`);
   expect(output).toContain('warning unsafe-acks, client "shop"');
 }, 120_000);

@@ -22,7 +22,7 @@ describe.each([
   ['a broker', undefined],
   ['a cluster', startCluster],
 ] as const)('%s', (_, start) => {
-  test('keeps a refused write as one fact with its rule, and as a finding with a time', async () => {
+  test('reports a refused write once with the config that refused it, and as a finding with a time', async () => {
     const started = await broker({ topics }, start);
     const producer = await new Clients(started, { clientId: 'billing' }).producer();
     await send(producer, 'invoices', 'small');
@@ -47,7 +47,7 @@ test('a refused write is found although its producer waits for no response', asy
   await eventually(async () => expect(await kindsOf(started)).toContain('error refused-write'));
 });
 
-test('an injected error is no finding, and the screen says that it was injected', async () => {
+test('an injected error is no finding, and explain says that it was injected', async () => {
   const started = await broker({ topics });
   started.addFault({ api: 'Produce', error: 'MESSAGE_TOO_LARGE' });
   await expect(send(await new Clients(started).producer(), 'invoices', 'small')).rejects.toThrow();

@@ -437,12 +437,12 @@ test.each(scripts`
   expect([calls, refusal?.line]).toEqual(['before\n', line.split('\n')[0]]);
 });
 
-test('a log may have any form of date and ls', async () => {
+test('a script may call date and ls in any form if it only prints their output', async () => {
   const outcome = await inOttla('set -e; echo "$(date -Iseconds)"; ls -la; kafka-topics a; ls -l none; kafka-topics b');
   expect(outcome).toMatchObject({ calls: 'a\n', status: 2, skipped: [] });
 });
 
-test('a refused form stops nothing in a branch that is not taken, and is only named after the last change', async () => {
+test('an unsupported form does not stop a script in a branch that is not taken, and only gets a warning after the last change', async () => {
   const outcome = await inOttla('if false; then set -f; fi\nkafka-topics a\necho $((1 << 2))');
   expect(outcome).toMatchObject({ calls: 'a\n', refusal: undefined, skipped: ['echo $((1 << 2))'] });
 });
@@ -474,11 +474,11 @@ test.each([
   ['kafka-topics a &&\ncurl -d {} http://connect:8083/c | grep -q UP', 'curl -d {} http://connect:8083/c | grep -q UP'],
   ['grep -n a topics.txt; kafka-topics a', 'grep -n a topics.txt'],
   ['until python3 ready.py; do sleep 1; done; kafka-topics a', 'python3 ready.py'],
-])('a result that changes no later call is only named: %s', async (script, line) => {
+])('an unknown result that no later command depends on only gets a warning: %s', async (script, line) => {
   expect(await inOttla(script)).toMatchObject({ calls: 'a\n', skipped: [line] });
 });
 
-test('a loop over an associative array runs if each round stands alone', async () => {
+test('a loop over an associative array runs if its rounds do not depend on each other', async () => {
   const loop = (body: string): ReturnType<typeof inOttla> =>
     inOttla(`declare -A m; m[b]=1; m[a]=2; for t in "\${!m[@]}"; do ${body}; done`);
   expect(await loop('kafka-topics $t ${m[$t]}')).toMatchObject({ calls: 'a|2\nb|1\n', status: 0 });

@@ -51,12 +51,12 @@ export interface ShownLag {
   readonly atMost: number | null;
 }
 
-/** Null where the user has no right to the figure, or no broker tells it. The lag is that of the group that is furthest behind. */
+/** Null where the user has no right to the figure, or no broker returns it. The lag is that of the group that is furthest behind. */
 export interface TopicFigures extends ShownLag {
   readonly name: string;
   /** The distance between the first and the last offsets. */
   readonly offsets: number | null;
-  /** Of the leaders. */
+  /** The size of the leaders' logs. */
   readonly bytes: number | null;
   /** Records per second. */
   readonly rate: number | null;
@@ -94,7 +94,7 @@ export interface Overview {
   readonly partitions: number;
   readonly internalPartitions: number;
   readonly groups: number;
-  /** Those without members and offsets. `lag` and `lagAtMost` leave them out. */
+  /** Groups without members and offsets. `lag` and `lagAtMost` leave them out. */
   readonly untracedGroups: number;
   /** The numbers of groups in trouble by verdict, the worst first. */
   readonly troubledGroups: readonly (readonly [verdict: string, count: number])[];

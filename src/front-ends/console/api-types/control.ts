@@ -20,7 +20,7 @@ export interface ControlState {
   readonly requests: readonly RequestRow[];
 }
 
-/** What a client of a test broker has done that would hurt in production. */
+/** A mistake of a client of a test broker that would cause harm in production. */
 export interface FindingRow {
   readonly kind: string;
   readonly severity: 'error' | 'warning';

@@ -123,7 +123,7 @@ async function* readAll(
   yield* readRanges(client, pending, reading);
 }
 
-/** A search asks before each round. */
+/** A search calls this before each round. */
 export function stopOf({ clock }: Client, minRounds = MIN_ROUNDS): RecordSource['stop'] {
   const endMs = clock.elapsed() + STEP_MS;
   let rounds = 0;

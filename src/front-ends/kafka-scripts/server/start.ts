@@ -14,7 +14,7 @@ export const kafkaServerStart =
     if (flag?.startsWith('--') === true)
       misuse(`${flag.slice(2)} is not a recognized option before the file\n${usage}`);
     if (flag !== '-daemon' || file === undefined || file.startsWith('-')) misuse(usage);
-    // Afterwards, only the log file would tell of a wrong name.
+    // Checked now, because after the start only the log file would report a wrong name.
     session.properties(file);
     const folder = session.environment['LOG_DIR'] || join(session.terminal.cwd(), 'logs');
     const log = join(folder, 'kafkaServer.out');

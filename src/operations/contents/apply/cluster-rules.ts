@@ -1,4 +1,4 @@
-/** What a cluster's clients can notice of it, in the terms of the property `cluster`. */
+/** The properties of a cluster that its clients can notice, in the terms of the property `cluster`. */
 import {
   asValue,
   describeCluster,
@@ -63,7 +63,7 @@ export interface ClusterRules {
   readonly shown: Properties;
   /** The configs that an operator has set. The brokers hide the values of some. */
   readonly setNames: ReadonlySet<string>;
-  /** Whether a service keeps this rule from a user who may read configs. */
+  /** Whether a managed service hides this rule from a user who may read configs. */
   readonly hides: (name: string) => boolean;
 }
 
@@ -138,7 +138,7 @@ export async function readRules(source: RulesSource, topics: readonly TopicDescr
     all.length,
     MAX_BROKERS,
   );
-  // What the source's brokers can meet, the start's must meet too.
+  // If the source has enough brokers for a setting, the start must have enough too.
   for (const [name, value] of ofReplicas)
     if (Number(value) > brokers && Number(value) <= all.length) rules.set(name, String(brokers));
   const signIn = addSignIn(source, valueOf(MECHANISMS), rules);

@@ -80,7 +80,7 @@ function keptAcl(acl: Acl): Difference {
   return { resource: `ACL of ${acl.principal}`, kind: 'kept', text, endsWithCommand: flag !== undefined };
 }
 
-/** Teams share a cluster, so a file answers only for the ACLs of its principals and resources. */
+/** Teams share a cluster, so a file is responsible only for the ACLs of its own principals and resources. */
 function concernOf({ acls = [], users, topics }: Wanted): (acl: Acl) => boolean {
   const principals = new Set([
     ...acls.map((acl) => acl.principal),
@@ -110,7 +110,7 @@ const NOT_OFFERED: readonly number[] = [
   ErrorCode.POLICY_VIOLATION,
 ];
 
-/** Why a cluster does not tell something. Throws other errors. @param right that which the request needs */
+/** Why a cluster refuses to return something. Throws other errors again. @param right the right that the request needs */
 export function reasonOf(error: KafkaError, right: string): string {
   if (isDenied(error)) return `this user lacks ${right}`;
   if (NOT_OFFERED.includes(error.code)) return `the brokers answer ${errorName(error.code)}`;

@@ -1,4 +1,4 @@
-/** No broker shows the values of the authorizer's configs. The export has been served as a client, so it can often tell them. */
+/** No broker shows the values of the authorizer's configs. They can often be inferred from the responses that the export itself has got. */
 import type { RulesSource, ClusterRules } from '../apply/cluster-rules.ts';
 import { ACL_WILDCARD, AclResource, type Acl } from '../../../metadata/index.ts';
 import { withCurrentNames, type Properties } from '../../../config/index.ts';

@@ -1,4 +1,7 @@
-/** Merges an export into the documents of an existing file. They keep what no cluster shows, such as ports and users. */
+/**
+ * Merges an export into the documents of an existing file. The documents keep the settings that cannot be read from a cluster, such as ports
+ * and users.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { CLUSTER_FLAGS, type ClusterFlagName } from '../../../settings/index.ts';
 import type { ClusterSettings } from '../../../contents-format/index.ts';
@@ -14,7 +17,7 @@ const only = <T extends object>(all: T | null | undefined, isKept: (name: string
 
 /**
  * @param exported undefined with `--no-cluster`
- * @param isHidden whether the source hides a config, which the team then has from its manual
+ * @param isHidden whether the source hides a config, so that the file's value comes from the team and must stay
  */
 export function withKeptSettings(
   earlier: ClusterSettings,
@@ -43,7 +46,7 @@ type Values = Readonly<Record<string, unknown>>;
 const valuesOf = (value: unknown): Values => (isPlainObject(value) ? value : {});
 const itemsOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 
-/** What stays the same when an item of a list changes: the name of a topic, the entity of a quota, the schema of a version. */
+/** The identity of a list item, which stays the same when the item changes: the name of a topic, the entity of a quota, the schema of a version. */
 function identityOf(item: unknown): string {
   if (typeof item === 'string') return item;
   const { name, schema, file, limits, user, clientId, ip } = valuesOf(item);
@@ -124,7 +127,7 @@ const MAX_SHOWN_LENGTH = 120;
 const shown = (text: string): string =>
   printable(text.length > MAX_SHOWN_LENGTH ? `${text.slice(0, MAX_SHOWN_LENGTH)}…` : text);
 
-/** The places of all that the file had and no longer has. Records are named by their topic. */
+/** The places of all entries that the export has removed from the file. Records are named by their topic. */
 export function removalsOf(before: unknown, after: unknown, place = ''): string[] {
   if (before === null || isDeepStrictEqual(before, after)) return [];
   const isSubject = /^schemas\.[^[]*$/.test(place);

@@ -80,7 +80,7 @@ export async function fill(
   }
 }
 
-/** Whether these contents have all that a killed start had begun. */
+/** Whether these contents include everything that a killed start had begun to load. */
 const completes = (all: readonly Contents[], wanted: Wanted, { topics, subjects }: LoadMark): boolean =>
   all.some((each) => Object.values(each).some((part) => part !== undefined)) &&
   [...topics].every((topic) => all.some(({ records = {} }) => Object.hasOwn(records, topic))) &&

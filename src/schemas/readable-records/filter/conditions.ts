@@ -155,7 +155,7 @@ export function comparison(subject: Subject, operator: Operator, operand: Operan
     return operator.startsWith('!') && values.length > 0;
   };
   return Object.assign(test, {
-    // A sieve cannot pause between records, as a slow regular expression needs.
+    // The quick check before decoding cannot pause between records, which a slow regular expression needs.
     probe:
       isCandidate === undefined || operator === '=~' ? undefined : (record: RawRecord) => isCandidate(record[part]),
     misfit(record: ShownRecord) {

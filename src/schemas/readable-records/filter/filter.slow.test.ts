@@ -152,13 +152,13 @@ test('a regular expression that would run for years ends', () => {
   expect(() => parseFilter('value =~ /^(?=a)(a+)+\\1$/').passes(long)).toThrow('takes too long');
 });
 
-test('only a search that needs one of some keys has their partitions', () => {
+test('a search is limited to the partitions of its keys only if it requires one of these keys', () => {
   const keysOf = (search: string) => parseFilter(search).keys;
   expect(keysOf('paid and (key == a or key == "b c")')).toEqual(['a', 'b c']);
   expect(['key == a or "paid"', 'not key == a', 'key:a'].map(keysOf)).toEqual([undefined, undefined, undefined]);
 });
 
-test('any search is read or refused', async () => {
+test('the parser reads or refuses any search text, and does not crash', async () => {
   const parts = [
     '$.',
     '$key',
@@ -224,7 +224,7 @@ test('a comparison gives the same result for the text of a value as for the deco
   await fc.assert(property, { numRuns: 2_000 });
 });
 
-test('the sieve keeps every record that passes, and drops others', async () => {
+test('the quick check before decoding keeps every matching record, and drops other records', async () => {
   const texts = [
     'a',
     'Ü',

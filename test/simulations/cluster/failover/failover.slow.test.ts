@@ -307,7 +307,7 @@ describe('no node accepts a store that', () => {
       expect(problemsOf(cluster)).toEqual(Array(2).fill(expect.stringContaining('is older than')));
     }));
 
-  test('was restored, and has then grown beyond what the node had read', () =>
+  test('was restored from an older backup, even if new writes have made its log longer than the copy of the node', () =>
     run({}, async (cluster) => {
       const backup = cluster.quorum.backup();
       await createTopic(cluster, 'lost');

@@ -11,7 +11,7 @@ import { LaterPasses } from './later-passes.ts';
 import { recordsChanged } from './record-events.ts';
 import { offsetsIn } from './record-list.ts';
 
-/** As in the server. */
+/** The same limit as in the server. */
 const MAX_FILE_MIB = 64;
 
 export const openExport = (query: RecordQuery): void => openDialog('Export records', <Export query={query} />);
@@ -107,7 +107,7 @@ interface Progress {
   readonly count?: number;
 }
 
-/** A step that has begun is awaited also after `signal`, because its records count. */
+/** A step that has begun is awaited also after `signal` aborts, because its records are written and must be counted. */
 async function send(
   topic: string,
   { data, text }: Values,

@@ -172,7 +172,7 @@ export class RecordList {
     await this.#settle(first.stableEnds, signal);
   }
 
-  /** Removes what the list has from the start of each range on. Those offsets were read again, or truncated. */
+  /** Removes the list's records from the start of each range on, because those offsets were read again or truncated. */
   #forgetFrom(ranges: readonly Range[], seen: readonly Range[]): void {
     const starts = new Map(ranges.map(({ partition, offset }) => [partition, offset]));
     for (const { partition, end } of seen) this.total -= Math.max(0, end - (starts.get(partition) ?? end));

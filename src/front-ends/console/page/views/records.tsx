@@ -121,7 +121,7 @@ function queryOf(topic: string, { q, from, at = '0', partition, columns }: Query
   };
 }
 
-/** The parameters of the URL for what the fields of the search have. @param from the start that the list has */
+/** The URL parameters for the values of the search fields. @param from the start position of the current list */
 function typedIn(form: HTMLFormElement, from = 'newest'): Query {
   const { text } = valuesOf(form);
   const start = text('from');
@@ -135,7 +135,7 @@ function typedIn(form: HTMLFormElement, from = 'newest'): Query {
   };
 }
 
-/** Applies a search that was only typed, because a button that ignored it would take too much. */
+/** Applies a search that was typed but not submitted, because a button that ignored it would act on too many records. */
 function applyTyped(topic: string): RecordQuery {
   const form = document.querySelector<HTMLFormElement>('form[role=search]');
   if (form !== null) replaceQuery(typedIn(form, currentRoute().query['from']));

@@ -24,7 +24,7 @@ interface Progress {
   readonly failure?: Failure;
 }
 
-/** As wide as the longest name needs, up to the rem that leave room for the value. */
+/** The column is as wide as the longest name, up to a limit in rem that leaves room for the value. */
 function topicColumn(rows: readonly Row[]): Column<Row> {
   const longest = rows.reduce((most, { topic }) => Math.max(most, topic.length), 0);
   return { title: 'Topic', width: Math.min(Math.max(11, 2 + 0.52 * longest), 36), cell: ({ topic }) => topic };

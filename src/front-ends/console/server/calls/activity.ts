@@ -1,4 +1,4 @@
-/** What only Ottla's own brokers tell. They do not check rights for it, so a request of Kafka does that first. */
+/** Facts that only Ottla's own brokers report. The brokers do not check rights for them, so a Kafka request checks the rights first. */
 import { systemClock } from '../../../../base/index.ts';
 import type { BrokerActivity } from '../../../../broker/index.ts';
 import { clusterRights, describeCluster } from '../../../../client/index.ts';
@@ -50,7 +50,7 @@ export const activityCalls: Handlers<'rebalances' | 'clients' | 'clientsGap'> = 
         refusals: [last],
       } = client;
       const lastError = last === undefined ? null : { name: last.error, atMs: last.lastMs };
-      // They name any topic and group. Who may change the ACLs can see those anyway.
+      // These facts can name any topic and group. A user who may change the ACLs can see those anyway.
       const facts = may('Alter') ? factLines(client, systemClock.now()) : null;
       return { clientId, software, principal, address, connections, lastApi, lastMs, lastError, facts };
     });

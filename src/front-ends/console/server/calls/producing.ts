@@ -89,7 +89,7 @@ export const producingCalls: Handlers<'produce' | 'importStep'> = {
   },
 };
 
-/** With `follow`, the schema of the topic encodes what has none, or one of another registry. With `new`, also what has a schema. */
+/** With `follow`, the topic's schema encodes each record that has no schema, or a schema of another registry. With `new`, it encodes all records. */
 async function recordReader(
   session: Session,
   topic: string,
