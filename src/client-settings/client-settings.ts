@@ -26,7 +26,7 @@ export interface SignInMethod {
   readonly tokenUrl?: string | undefined;
 }
 
-/** What a client shows. Keys and certificates are PEM. */
+/** The credentials that a client presents. Keys and certificates are PEM. */
 export interface Credentials {
   readonly username: string;
   readonly password: Secret;

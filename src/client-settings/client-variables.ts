@@ -60,7 +60,7 @@ function printedNames(): Set<string> {
   return new Set(names.filter((name) => /^(KAFKA|SCHEMA_REGISTRY|SPRING|OTTLA)_/.test(name)));
 }
 
-/** A broker would take some of the variables of `ottla status --env` or `ottla run` for its own configs. */
+/** A broker would mistake some of the variables of `ottla status --env` or `ottla run` for its own configs. */
 export function forgetClientVariables(variables: NodeJS.ProcessEnv): void {
   if (variables['OTTLA_CLIENT_BOOTSTRAP_SERVERS'] === undefined) return;
   for (const name of printedNames()) {
@@ -160,7 +160,7 @@ function credentialVariables(
   };
 }
 
-/** What a way of signing in needs besides the properties, and all settings once more with credentials that the broker refuses. */
+/** The variables that a way of signing in needs besides the properties, and all settings once more with credentials that the broker refuses. */
 function signInVariables(
   signIn: ClientSignIn,
   addresses: ClientAddresses,

@@ -54,7 +54,7 @@ async function serveUntilEnd(options: ServerOptions): Promise<void> {
   checkImages(options.images);
   for (const output of [process.stdout, process.stderr]) output.on('error', () => {});
   const ended = Promise.race([once(process.stdin.resume(), 'close'), once(process, 'SIGTERM')]);
-  // The tests can still use their containers after Ctrl-C, and a closed terminal ends the run as that does.
+  // The tests can still use their containers after Ctrl-C. A closed terminal ends the run in the same way.
   for (const signal of ['SIGINT', 'SIGHUP']) process.on(signal, () => {});
   // Brokers would read the JAAS file that it names.
   delete process.env['KAFKA_OPTS'];

@@ -1,4 +1,7 @@
-/** A project is the folder of an `ottla.yaml`, or else that in which `ottla start` was called. This module finds its broker, and tells it from other clusters. */
+/**
+ * A project is the folder of an `ottla.yaml`, or else the folder in which `ottla start` was called. This module finds the project's broker,
+ * and distinguishes it from other clusters.
+ */
 export { allProjects, nearestProject, PROJECT_FILE, projectAt, projectFileOf, runningProjects } from './finding.ts';
 export { healthOf, problemsIn, settled } from './health.ts';
 export { DETACHED_VARIABLE, Project, WATCH_MS } from './project.ts';

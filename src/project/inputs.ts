@@ -1,4 +1,4 @@
-/** What a start depends on, so that a later call can say what differs. */
+/** The inputs of a start, so that a later call can report which of them have changed. */
 import { join, relative, resolve } from 'node:path';
 import { DIGEST, type Inputs } from './differences.ts';
 import { diskFileSystem, isFileError, realPath, Secret } from '../base/index.ts';

@@ -151,7 +151,7 @@ export class Project {
     return namesIn(this.state).some((name) => LOCK_OF_BROKER.test(name) && isHeld(join(this.state, name)));
   }
 
-  /** To test a lock means to take it for a moment, which another process must not mistake for a broker. */
+  /** Testing a lock takes it for a moment, and another process must not mistake that for a running broker. */
   async #inGate<T>(step: () => T): Promise<T> {
     const folder = join(this.state, 'gate');
     const untilMs = systemClock.elapsed() + GATE_MS;

@@ -70,7 +70,7 @@ export interface ProjectRecord {
   readonly folderIds?: Readonly<Record<string, string | undefined>>;
   /** Only for messages: no command sends a signal. */
   readonly pid: number;
-  /** ms since the epoch. It also tells one start from the next. */
+  /** ms since the epoch. It also distinguishes one start from the next. */
   readonly startedMs: number;
   readonly isDetached: boolean;
   /** False during the start, when `service` is still that of the start before. */

@@ -1,4 +1,7 @@
-/** Decides which cluster a command may use if the user has named none. An address is no identity: any program can have it. */
+/**
+ * Decides which cluster a command may use if the user has named none. An address does not identify a cluster, because any program can listen
+ * there.
+ */
 import { isLoopback, parseAddress, Secret } from '../base/index.ts';
 import { nearestProject, projectFileOf, runningProjects, type Variables } from './finding.ts';
 import type { ProjectRecord, ProjectService } from './record.ts';

@@ -5,14 +5,14 @@ import { printError } from '../process/index.ts';
 import { type RunningBrokers } from '../launch/index.ts';
 
 const LOG = 'broker.log';
-/** What a run writes at its end, which must not stand for a later run that is killed. */
+/** The files that a run writes at its end. A new run removes them first, so that a killed run does not leave those of an earlier one. */
 const END_FILE = /^(findings\.txt|container\.log|(cluster\d+-)?(requests\.(txt|jsonl)|groups\.json))$/;
 
 /** Returns the function that appends to the log at once, so that a job that is killed has it too. Throws as SharedFolder does. */
 export function openEvidence(path: string, hasContainers: boolean): (text: string) => void {
   const folder = new SharedFolder(path);
   const isEndFile = (name: string): boolean => END_FILE.test(name);
-  // A name that is taken must show before the command has run.
+  // A file of the user with one of these names must be reported before the command has run.
   folder.check(diskFileSystem.info(path)?.isDirectory === true ? diskFileSystem.list(path).filter(isEndFile) : []);
   folder.remove(isEndFile);
   const containers = hasContainers ? folder.folder('containers') : new SharedFolder(join(path, 'containers'));

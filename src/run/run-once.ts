@@ -43,7 +43,7 @@ export async function runOnce(
   const given = withContainers(start.options);
   if (given.projectPath !== undefined) process.stderr.write(`ottla: Using ${given.projectPath}\n`);
   const inherited = { ...process.env };
-  // A compose file may refer to them, and its brokers do not read them.
+  // A compose file may refer to these variables, and its brokers do not read them.
   if (given.compose === undefined)
     for (const name of Object.keys(inherited)) if (OF_APPLICATION.test(name)) Reflect.deleteProperty(process.env, name);
   // A run inside another one makes its own report.
@@ -93,7 +93,10 @@ export async function runOnce(
   });
 }
 
-/** The variables of the run's broker could override the addresses that a suite gets from its containers, so they need a reason. */
+/**
+ * The variables of the run's broker could override the addresses that a suite gets from its containers, so they are set only if a flag asks
+ * for that broker.
+ */
 function withContainers(options: StartOptions): StartOptions {
   if (options.containers !== true || options.mode === 'server') return options;
   const flags = [...(options.givenFlags?.keys() ?? [])].filter((flag) => OWN_BROKER_FLAG.test(flag));

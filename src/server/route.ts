@@ -12,7 +12,7 @@ export interface RequestContext {
   readonly maxReplyBytes: number;
   /** The rights of the principal. Undefined without an authorizer: every client may then do everything. */
   readonly rights?: Rights;
-  /** Guards and handlers add what the response does not tell, such as the rule of a refusal. Undefined unless clients are watched. */
+  /** Guards and handlers add facts that the response lacks, such as the rule behind a refusal. Undefined unless clients are watched. */
   readonly notes?: Note[] | undefined;
 }
 

@@ -1,6 +1,6 @@
 /**
- * A file that comes with a repository has no more rights than the repository: it opens no port beyond loopback, uses no config
- * provider, and leads to no file outside. Only a flag or a variable of the user can do that.
+ * A file that comes with a repository is not trusted: it may not open a port beyond loopback, use a config provider, or lead to a file outside
+ * the repository. Only a flag or a variable of the user can do that.
  */
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -1,4 +1,4 @@
-/** The one way from what a user gives to the options of the planner. */
+/** Turns the flags and files of a user into the options of the planner, for all front ends. */
 import { UnusableConfigError } from '../broker/index.ts';
 import { metricsConfigs } from '../metrics/index.ts';
 import { registryConfigs } from '../schemas/registry/index.ts';

@@ -37,7 +37,7 @@ async function started(options: TestBrokerOptions) {
     expect(listed?.verdict).toBe(diagnosis.verdict);
     return diagnosis;
   }
-  /** Its test decides what it commits. It crashes on the value `crash`, hangs on `hang`, and seeks back to the value `retry`. */
+  /** A consumer whose commits the test controls. It crashes on the value `crash`, hangs on `hang`, and seeks back to the value `retry`. */
   async function consumer({ fromBeginning = true, sessionTimeout = 30_000 } = {}) {
     let resume: (() => void) | undefined;
     const one = kafka.consumer({

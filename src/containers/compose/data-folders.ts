@@ -13,8 +13,8 @@ type StoredBroker = Omit<PlannedCluster['brokers'][number], 'configs'>;
 const VOLUMES_FOLDER = 'ottla-volumes';
 
 /**
- * The folder of a cluster has the name of a volume. Without one, it has those of its brokers, so that other brokers begin anew, as
- * their containers would. A folder of the host is left alone, because it may have Apache Kafka's data.
+ * The folder of a cluster is named after its volume. Without a volume, it is named after its brokers, so that other brokers begin with empty
+ * data, as their containers would. A mounted folder of the host is not used, because it may have Apache Kafka's data.
  */
 export function volumeFolderOf(brokers: readonly StoredBroker[], { name, isNamed, folder }: Project): string {
   const root = join(folder, VOLUMES_FOLDER);

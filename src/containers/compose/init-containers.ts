@@ -60,7 +60,7 @@ export async function runInitCommand(
   addresses: Addresses,
 ): Promise<string[]> {
   const notes = new Set<string>();
-  /** By the command, so that a later success takes a failure back. */
+  /** Keyed by the command, so that a later success of the command removes its failure. */
   const failures = new Map<string, string>();
   let lastFailure = '';
   let otherProducer: string | undefined;

@@ -43,7 +43,7 @@ export interface Composition {
   readonly others: OtherServices;
   /** What a restart would take up: the services that the start uses, and the paths on the host that Kafka's services mount. */
   readonly sources: { readonly definitions: readonly Service[]; readonly mounted: readonly string[] };
-  /** Without what only the running clusters can tell. */
+  /** Without the facts that only the running clusters have. */
   readonly report: ComposeReport;
   readonly warnings: readonly string[];
 }

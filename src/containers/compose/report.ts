@@ -1,4 +1,4 @@
-/** Tells what a start has made of a compose file. */
+/** Describes how a start has treated each service of a compose file. */
 import { resolve } from 'node:path';
 import { isBroker, mainTrace, shortened } from '../container/index.ts';
 import type { ComposeOptions } from '../../settings/index.ts';

@@ -1,4 +1,4 @@
-/** Classifies the services of a compose file by what becomes of them. */
+/** Classifies the services of a compose file by how a start treats them. */
 import { splitList } from '../../config/index.ts';
 import { isBroker, roleOf, type BrokerNode } from '../container/index.ts';
 import type { Variables } from '../image/index.ts';

@@ -35,7 +35,7 @@ export interface CommandResult {
 export const EXIT = { cannotRun: 126, killed: 137 } as const;
 /** Below the ports that systems give out, so that none is taken before the server of the container opens it. */
 const FREE_PORTS = { first: 20_000, count: 12_000 };
-/** The longest time for which a request waits until the main command has used what the request has brought. */
+/** The longest time for which a request waits until the main command has read the files that the request has copied. */
 const SETTLE_MS = 5_000;
 /** Docker's defaults and limits. While a container starts, Ottla checks more often. */
 const HEALTH = {

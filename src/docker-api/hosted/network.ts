@@ -1,4 +1,4 @@
-/** What the programs of a hosted container find around them: the other containers of the run, and nothing of the host. */
+/** The network of a hosted container's programs: they reach the other containers of the run, and nothing on the host. */
 import { posix } from 'node:path';
 import { FileError, isLoopback, MemoryFileSystem } from '../../base/index.ts';
 import type { Address } from '../../adapters/network/index.ts';

@@ -1,4 +1,4 @@
-/** Starts what the start script of a container asks for: a broker, a schema registry, or a port that stands for ZooKeeper. */
+/** Starts the server that the start script of a container asks for: a broker, a schema registry, or a port that stands for ZooKeeper. */
 import {
   NO_TRACE,
   serverStart,

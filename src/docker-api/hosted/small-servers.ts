@@ -1,4 +1,4 @@
-/** The servers beside brokers and registries: a port that only waits need, and Ryuk. */
+/** The servers besides brokers and registries: a port that exists only for the waits of tests, and Ryuk. */
 import { createServer, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { listen, systemClock, type Timer } from '../../base/index.ts';

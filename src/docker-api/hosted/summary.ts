@@ -1,4 +1,4 @@
-/** What the end of a run says about its containers. */
+/** The summary of the containers, which is printed at the end of a run. */
 import { printable } from '../../base/index.ts';
 import { dockerAdvice } from '../../containers/image/index.ts';
 import type { HostedContainer } from './container.ts';
@@ -42,7 +42,7 @@ export class Summary {
     for (const [line, owner] of this.#lines) if (owner === id) this.#lines.delete(line);
   }
 
-  /** Also for the end, because a test may ignore an exit code or a status. */
+  /** The summary gets it too, because a test may ignore an exit code or a status. */
   refused({ creation }: HostedContainer, text: string): void {
     this.add(`Refused in ${creation.Image}: ${text}`);
     this.add(dockerAdvice(creation.Image));

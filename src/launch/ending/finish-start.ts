@@ -47,7 +47,7 @@ export async function finishStart(
     // Empty if the test kit has loaded them.
     const sources = plan.contents?.splice(0) ?? [];
     await loadContents(plan, sources, running, host).catch((error: unknown) => {
-      // The load has taken its changes back, and the project's former broker is gone.
+      // The load has undone its changes, and the project's former broker has stopped.
       if (plan.options.restarted !== true || !isUserError(error)) throw error;
       contentsProblem = error.message;
       sources.length = 0;
@@ -129,7 +129,7 @@ async function loadContents(
     }
     await testKit.loadContents(target, { sources, folders, topics, users, isOfCluster }, logger);
   });
-  // The next start would take half of a file's contents for complete.
+  // The next start would mistake a half-loaded contents file for a complete one.
   if (sources.length > 0) stopping.waitFor(loading);
   await loading;
 }

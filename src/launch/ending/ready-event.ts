@@ -127,7 +127,7 @@ export function controllerReadyEvent(plan: StartPlan, port: number | undefined, 
   };
 }
 
-/** Whoever runs several voters expects to survive the loss of a node, but Apache Kafka's default is one replica. */
+/** A user who runs several voters expects to survive the loss of a node, but Apache Kafka's default is one replica. */
 const replicaLines = ({ settings: { candidate, voter, config } }: StartPlan): string[] =>
   ((candidate ?? voter)?.voters.length ?? 0) > 1 && config.get('default.replication.factor') === 1
     ? ['New topics will have one replica, and so depend on one node; default.replication.factor=3 changes that']

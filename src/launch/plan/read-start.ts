@@ -20,7 +20,7 @@ import { withCellOfRun } from './test-brokers.ts';
 
 export interface Start {
   readonly options: StartOptions;
-  /** Whoever loads them empties the list. */
+  /** The code that loads them empties the list. */
   readonly contents: Contents[];
   readonly warnings: readonly string[];
   /** That of the contents. */

@@ -5,7 +5,7 @@ import { checkGuards } from '../../broker/index.ts';
 import { diskFileSystem } from '../../base/index.ts';
 import { refuseBusyPorts } from './refusals.ts';
 
-/** Finds before a restart stops the broker what only the nodes would find. Rejects as they would. */
+/** Before a restart stops the broker, finds the problems that otherwise only the new nodes would find. Rejects with the same errors. */
 export async function checkRestart(plan: StartPlan): Promise<void> {
   const service = (await projectAt('.', process.env))?.read()?.service;
   const ownPorts = new Set([0, ...(service === undefined ? [] : portsOfService(service))]);

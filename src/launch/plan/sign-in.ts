@@ -25,7 +25,7 @@ export interface Account {
   readonly password: string;
 }
 
-/** What a client shows. Keys and certificates are PEM. */
+/** The credentials that a client presents. Keys and certificates are PEM. */
 export interface Proof extends Account {
   /** Replaces the authority that the client trusts. */
   readonly ca?: string;
@@ -37,7 +37,7 @@ export interface Proof extends Account {
 }
 
 export interface SignIn extends Proof, SignInMethod {
-  /** What the broker refuses. Only for a way that was chosen by its name. */
+  /** Credentials that the broker refuses. Only for a way that was chosen by its name. */
   readonly wrong?: Proof;
   readonly tokens?: TokenIssuer | undefined;
   /** Configs of the broker. */

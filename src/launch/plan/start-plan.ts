@@ -48,7 +48,7 @@ export interface StartPlan extends Plan {
   /** Undefined unless this node is the program of a container. */
   readonly container?: ImageStart | undefined;
   readonly compose?: ComposeStart;
-  /** Whoever loads them empties the list, so that their records do not stay in memory. */
+  /** The code that loads them empties the list, so that their records do not stay in memory. */
   readonly contents?: Contents[] | undefined;
   readonly secure: SecureFolder | undefined;
   readonly fs: FileSystem;

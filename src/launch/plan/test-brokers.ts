@@ -26,7 +26,7 @@ export interface SurroundingRun extends Pick<StartOptions, 'as' | 'strict'> {
   readonly turbulence?: number | undefined;
 }
 
-/** What a test broker has seen between two calls of `clear` or `reset`. There is none for a time without clients. */
+/** The findings of a test broker between two calls of `clear` or `reset`. There is no report for a period without clients. */
 export interface TestBrokerReport<Finding = unknown> {
   readonly pid: number;
   /** `unchecked`: requests have come since the last check. `ended`: the report is final. */

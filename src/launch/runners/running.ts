@@ -31,7 +31,7 @@ export interface Host {
   /** When the start began, by `systemClock.elapsed`. */
   readonly startedMs: number;
   readonly testKit: TestKit;
-  /** For nodes outside the test kit, which always does. */
+  /** Whether nodes outside the test kit collect findings. The test kit always does. */
   readonly collectsFindings?: boolean;
 }
 

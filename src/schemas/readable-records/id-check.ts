@@ -17,8 +17,8 @@ type Written = Readonly<Partial<Record<Part, Buffer | null>>> & {
 };
 
 /**
- * Stands before the write of encoded bytes: in a topic with a subject, their schema id must be one of that subject.
- * Everything passes if the registry does not tell.
+ * Checks encoded bytes before they are written: in a topic with a subject, their schema id must belong to that subject. All records pass if
+ * the registry gives no answer.
  */
 export class IdCheck {
   readonly #registry: () => Promise<RegistryClient | undefined>;

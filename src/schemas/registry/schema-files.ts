@@ -89,7 +89,7 @@ function byDefinition(type: SchemaType, fs: Files, places: readonly string[], de
         return { path, text, defined: (isOther ? undefined : outlineOf(type, text)?.defined) ?? [] };
       },
     ));
-  // A file that is about a type comes before one that has a copy of it. A name without a namespace may also mean a type without one.
+  // A file that defines a type at its top comes before one that has a copy of the type. A name without a namespace may also mean a type without one.
   return (full) => {
     for (const name of [full, full.replace(/.*\./, '')])
       for (const [at, place] of places.entries()) {

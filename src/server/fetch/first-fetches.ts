@@ -32,8 +32,9 @@ const MIN_ENDINGS = 2;
 const KEPT_ENDINGS = 32;
 
 /**
- * Where each open connection began to read a partition. Before its first commit, only this tells a consumer that waits at the end from one
- * that hangs. Later fetches do not, because clients fetch ahead of the application. They only show a consumer that retries a record.
+ * The offset at which each open connection began to read a partition. Before the first commit, only this offset distinguishes a consumer that
+ * waits at the end from one that hangs. Later fetches do not, because clients fetch ahead of the application; they only reveal a consumer that
+ * retries a record.
  */
 export class FirstFetches {
   readonly #replicas: Pick<Replicas, 'hosts' | 'leader'>;

@@ -35,8 +35,8 @@ interface OpenConnection {
 export type RefusalListener = (cause: Note, api: string, context: RequestContext) => void;
 
 /**
- * Notes what each client writes and reads, and what it is refused. It uses the messages that the pipeline has decoded, and keeps no
- * closed connection. A test broker keeps its watch over a restart.
+ * Records the writes, reads and refused requests of each client. It uses the messages that the pipeline has decoded, and keeps no closed
+ * connection. A test broker keeps its watch over a restart.
  */
 export class ClientWatch {
   /** Set at each start of the broker. */

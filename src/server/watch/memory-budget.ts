@@ -1,11 +1,11 @@
 import type { MetadataImage } from '../../metadata/index.ts';
 
-/** What an entry costs besides its key: a few small objects. */
+/** The memory of an entry besides its key: a few small objects. */
 const ENTRY_BYTES = 600;
 /** A full budget frees this share, so that it sorts its entries rarely. */
 const FREED_SHARE = 0.25;
 
-/** What an entry belongs to, and the bytes of its texts and lists. */
+/** The owner of an entry, and the bytes of its texts and lists. */
 interface About {
   readonly topic?: string | undefined;
   readonly group?: string | undefined;

@@ -8,7 +8,7 @@ import type { MemoryBudget, RecentMap } from './memory-budget.ts';
 import { topicOf, type Owned, type WatchedBroker } from './watched-broker.ts';
 
 const LATEST = -1;
-/** A consumer waits for each transaction. Only a longer wait is worth telling, ms. */
+/** A consumer waits for each transaction, so only a longer wait is reported, ms. */
 const HELD_MS = 2_000;
 const PARTITION_BYTES = 100;
 

@@ -1,4 +1,4 @@
-/** Tells a broker's files from those of the user, whose project may have a folder `data` too. */
+/** Distinguishes a broker's files from those of the user, whose project may have a folder `data` too. */
 import { join } from 'node:path';
 import type { FileSystem } from '../../base/index.ts';
 import { CLUSTER_METADATA_TOPIC, parsePartitionDirectoryName } from '../segments/file-names.ts';

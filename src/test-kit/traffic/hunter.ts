@@ -17,8 +17,8 @@ export interface Hunter {
 }
 
 /**
- * Has the path of a folder that does not exist yet. The test kits of other languages keep the output of their broker to themselves,
- * and do not pass it variables that begin with `OTTLA_`.
+ * This variable has the path of a folder that does not exist yet. A file is needed because the test kits of other languages do not show the
+ * output of their broker, and do not pass it variables that begin with `OTTLA_`.
  */
 export const OWN_BROKERS_VARIABLE = 'HUNTED_BY_OTTLA';
 

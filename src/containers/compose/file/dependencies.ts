@@ -53,7 +53,7 @@ export function independentOf(absent: readonly Service[], services: readonly Ser
 export const isAwaited = ({ name }: Service, services: readonly Service[]): boolean =>
   services.some(({ dependencies }) => dependencies.get(name) === 'service_completed_successfully');
 
-/** Those of `started`, which are in start order, whose success is awaited, but not by a service that keeps running. */
+/** The services of `started` (in start order) whose success another service waits for, unless that service keeps running. */
 export function completingOf(started: readonly Service[], all: readonly Service[]): Service[] {
   const needed = new Set<string>();
   for (const each of started.toReversed())

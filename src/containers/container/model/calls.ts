@@ -1,4 +1,4 @@
-/** What passes between the script of a container and the programs that it calls. */
+/** The types of the calls from a container's script to its programs, and of their results. */
 import type { InMemoryFs } from 'just-bash/browser';
 import type { Address } from '../../../adapters/network/index.ts';
 import type { Variables } from '../../image/index.ts';
@@ -34,7 +34,7 @@ export interface Answer {
   readonly isServer?: boolean;
 }
 
-/** A container that runs in real time, and whose commands share their files. A command ends at the first thing that is unknown. */
+/** A container that runs in real time, and whose commands share their files. A command ends at the first program or result that is unknown. */
 export interface Live {
   readonly files: InMemoryFs;
   readonly signal: AbortSignal;

@@ -13,7 +13,7 @@ export interface ReachedCluster {
   readonly runScript: (words: readonly string[], input?: Buffer) => Promise<ScriptResult>;
 }
 
-/** What the programs of a container find around them. */
+/** The surroundings of a container's programs: the network, the clock and the clusters. */
 export interface Network extends Pick<Programs, 'listenerAt' | 'request'> {
   /** Whether time passes, and servers start while a command runs. Otherwise all servers run already. */
   readonly isLive: boolean;

@@ -91,7 +91,10 @@ function onHost(
   return { ...opened, advertised: { ...address, host: 'localhost' }, note };
 }
 
-/** If the file has no listener for the host, one for containers becomes that: the first with a published port, or else on a free one. */
+/**
+ * If the file has no listener for the host, a listener for containers is used instead: the first one with a published port, or else the first
+ * one on a free port.
+ */
 export function withOneForHost(listeners: readonly HostListener[]): readonly HostListener[] {
   const chosen = listeners.find(({ port }) => port !== 0) ?? listeners[0];
   if (chosen === undefined || listeners.some(({ obstacle }) => obstacle === undefined)) return listeners;

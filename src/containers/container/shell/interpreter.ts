@@ -165,7 +165,7 @@ class Container {
     );
   }
 
-  /** Stops the script if it uses what is unknown, and refuses it if a change can follow. */
+  /** Stops the script if it uses an unknown result, and refuses the script if a change of a cluster can follow. */
   #unknown(what: 'output' | 'result' | 'file', reason: string): ExecResult {
     if (this.#live !== undefined) return this.#stop(undefined, reason);
     const site = this.#stack.at(-1);

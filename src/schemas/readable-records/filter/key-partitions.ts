@@ -9,7 +9,7 @@ import { FilterError } from './field-path.ts';
 export const KEY_HASHES = ['murmur2', 'crc32', 'fnv1a'] as const;
 export type KeyHash = (typeof KEY_HASHES)[number];
 
-/** The keys of so many partitions, and of their last offsets, show how a topic writes its keys. */
+/** The keys of this many partitions, and of their last offsets, are sampled to learn how a topic encodes its keys. */
 const SAMPLE = { partitions: 5, offsets: 10 } as const;
 
 /** The partitions to which a producer with this hash sends the keys, and a note for the user. Throws FilterError without keys. */

@@ -20,7 +20,10 @@ export function signingKey(secret: string, purpose: string): KeyObject {
 
 const environment = { clock: systemClock, random: systemRandom };
 
-/** All have one name, because Java and Go would not even send a certificate of an authority with another. @param secret by default a random one */
+/**
+ * All authorities have the same name, because Java and Go would not even send a certificate from an authority with another name.
+ * @param secret by default a random one
+ */
 export const clientAuthority = (secret?: string): Identity =>
   issueCertificate(
     {
