@@ -331,8 +331,8 @@ async function nodePackage(
   return { folder, version };
 }
 
-/** The last release, 0.7.0, from which clusters are upgraded. */
-export const RELEASED_COMMIT = '991a7968';
+/** The last release, 0.8.0, from which clusters are upgraded. */
+export const RELEASED_COMMIT = '57db28af';
 
 /** Builds a commit of this repository, once. Returns the path of its command. */
 export function releasedOttla(commit: string): Promise<string> {
