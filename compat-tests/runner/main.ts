@@ -1,6 +1,6 @@
 /**
  * Runs the compat suites, several at a time, because most of them wait half of the time.
- *   compat-tests/run                       runs all suites that need no Docker engine
+ *   compat-tests/run                       runs all suites but `docker` and `debezium`
  *   compat-tests/run robustness crash      runs some suites; `--list` prints the names of all
  *   compat-tests/run --long [SUITE..]      runs all suites, or some, in their long forms
  *   compat-tests/run --record [SUITE..]    records the results of Apache Kafka anew, with which some suites compare
@@ -19,7 +19,7 @@ import { hideExtraCertificates } from '../support/extra-certificates.ts';
 import { LIGHT_JVM, lightJava } from './light-java.ts';
 import { prepare } from './prepare.ts';
 import { runSuites } from './run-suites.ts';
-import { allSuites, NEED_DOCKER } from './suites.ts';
+import { allSuites, ONLY_LONG } from './suites.ts';
 
 /** More suites would need more memory than a small machine has. */
 const MAX_AT_ONCE = 6;
@@ -64,7 +64,7 @@ await lightJava().then(
 );
 
 const isChosen = (name: string): boolean =>
-  names.length > 0 ? names.includes(name) : options.long || !NEED_DOCKER.includes(name);
+  names.length > 0 ? names.includes(name) : options.long || !ONLY_LONG.includes(name);
 const { passed, failed } = await runSuites(
   suites.filter(({ name }) => isChosen(name)),
   {

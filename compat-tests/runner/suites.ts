@@ -72,6 +72,7 @@ const LONG: Readonly<Record<string, readonly string[]>> = {
   operations: ['--long'],
   package: ['--long'],
   pitfalls: ['--broker', 'both'],
+  registry: ['--long'],
   robustness: ['--frames', '2000000', '--arrays-every', '1', '--connections', '10000'],
   rules: ['--live', '--seeds', '1-12'],
   security: ['--long'],
@@ -91,8 +92,8 @@ const RECORD: Readonly<Record<string, readonly string[]>> = {
   rules: ['--record'],
 };
 
-/** These run only with `--long`, or by name. */
-export const NEED_DOCKER = ['docker'];
+/** These run only with `--long`, or by name: one needs a Docker engine, and the other repeats the kills of `connect` with a database. */
+export const ONLY_LONG = ['docker', 'debezium'];
 
 /** One suite for each folder of a group, the longest first. */
 export function allSuites(form: 'short' | 'long' | 'record'): Suite[] {

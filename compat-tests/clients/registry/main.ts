@@ -31,9 +31,12 @@ const clients: Readonly<Record<string, () => Promise<Command>>> = {
     command: 'java',
     args: ['-XX:TieredStopAtLevel=1', '-cp', await compiledJava([fileHere('Validation.java')]), 'Validation'],
   }),
-  'confluent-kafka-go': async () => ({
-    command: await compiledGo(fileHere('go'), 'serializers'),
-    args: [fileHere('orders.json')],
+  // Its first build takes over a minute.
+  ...(process.argv.includes('--long') && {
+    'confluent-kafka-go': async () => ({
+      command: await compiledGo(fileHere('go'), 'serializers'),
+      args: [fileHere('orders.json')],
+    }),
   }),
 };
 

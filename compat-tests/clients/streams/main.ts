@@ -195,7 +195,10 @@ const { values: options } = parseArgs({
   },
 });
 const { broker: kind, guarantee, only } = options;
-const parts = ['classic', 'streams', 'failover'].filter((part) => part === (only ?? part));
+// The kills with a classic group are only in the long form, because `exactly-once` has them with plain consumers.
+const parts = ['classic', 'streams', 'failover'].filter((part) =>
+  only === undefined ? options.long || part !== 'classic' : part === only,
+);
 if (
   parts.length === 0 ||
   (kind !== 'ottla' && kind !== 'apache') ||

@@ -34,7 +34,7 @@ const SEQUENCES: readonly Sequence[] = process.argv.includes('--long')
       { kinds: ['apache', 'ottla', 'apache', 'ottla'] },
       { kinds: ['apache', 'ottla', 'apache', 'ottla'], isStandalone: true },
     ]
-  : [{ kinds: ['ottla', 'apache'] }, { kinds: ['apache', 'ottla', 'apache'], isStandalone: true }];
+  : [{ kinds: ['ottla', 'apache'] }, { kinds: ['apache', 'ottla'], isStandalone: true }];
 
 /** The data that clients saw at the start and at the end of a broker's turn. */
 interface Turn {

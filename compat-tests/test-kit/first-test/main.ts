@@ -1,6 +1,6 @@
 /**
  * A team's first tests, with each client on its default settings: one order is billed, a second instance joins, and one crashes.
- * `--long` adds the clients that are built on another. An argument selects the checks with that text in their name.
+ * `--long` adds the clients that are built on another, and runs all three tests with each client. An argument selects the checks with that text in their name.
  */
 import { deepStrictEqual, match } from 'node:assert';
 import { createRequire } from 'node:module';
@@ -17,6 +17,8 @@ import { READERS, readsSecondTopic } from './second-topic.ts';
 const { startBroker, startCluster } = createRequire(import.meta.url)('ottla/testing') as typeof testing;
 const { values, positionals } = parseArgs({ options: { long: { type: 'boolean' } }, allowPositionals: true });
 
+/** Without `--long`, the other clients run only the test with topics. */
+const CLIENTS_OF_ALL_TESTS = /^(kafkajs|franz-go)$/;
 /** The checks mostly wait for commits and heartbeats. */
 const CONCURRENT_CHECKS = 6;
 /** For the start of a process on a busy machine. All other waits have the default timeout. */
@@ -126,7 +128,8 @@ for (const { name, protocols, isWrapper, command } of APPLICATIONS) {
       'beside a reader with its client id': besideReader,
     })) {
       const what = `${name}, ${protocol}, ${where}`;
-      if (!what.includes(positionals[0] ?? '')) continue;
+      const isDefault = test === withTopics || CLIENTS_OF_ALL_TESTS.test(name);
+      if (!what.includes(positionals[0] ?? '') || !(isDefault || values.long === true)) continue;
       checks.push(slots.run(() => tally.check(what, async () => run(test, await (installed ??= command()), protocol))));
     }
 }

@@ -37,14 +37,13 @@ const RUNS_OF_ROUND = { dependency: 17, service: 16, command: 6 };
 const LIMIT_MS = 2 * 3_600_000;
 
 /**
- * The kinds of fault to try, by the start of a subject's name; none means a whole search. Kills, deployments and formats are tested in
+ * The kinds of fault to try, by the start of a subject's name; none means a whole search. Kills, deployments, formats and the registry are tested in
  * test/commands/hunt*.
  */
 const SHORT: Readonly<Record<string, readonly string[]>> = {
   'kafkajs 2.2.4, several partitions': [],
   'kafkajs 2.2.4, one partition': ['moving-leaders'],
   'accounts.py, logging': ['dependency-outage'],
-  'bills.py, skipping': ['registry'],
 };
 /** The results of these programs are never late. */
 const SHORT_WAIT = ['--wait', '5s'];

@@ -3,7 +3,7 @@
  * a mistake must give a wrong result for one of 20 seeds, and no correct one may fail or get a finding. An error or a timeout of an
  * application with a mistake does not count, because a slow machine can cause it.
  *
- * By default, a mistake is searched only until it is found, and the correct twins get one seed. `--long` runs all 20 seeds,
+ * By default, a mistake is searched only until it is found, and the correct twins get one seed. `--long` adds Java, runs all 20 seeds,
  * and gives the twins 100. `--seeds 5-8` selects the seeds of the twins, and another argument the checks with that text in
  * their name.
  */
@@ -144,7 +144,9 @@ const workers = {
     env: { KAFKAJS_NO_PARTITIONER_WARNING: '1' },
   }),
   librdkafka: new Worker({ command: (await confluentPython()).python, args: [file('applications.py')] }),
-  Java: new Worker(javaCommand(await compiledJava([file('Applications.java')]), 'Applications', [], 'OFF')),
+  ...(options.long && {
+    Java: new Worker(javaCommand(await compiledJava([file('Applications.java')]), 'Applications', [], 'OFF')),
+  }),
 };
 const subjects = Object.entries(workers)
   .flatMap(([client, worker]) =>
