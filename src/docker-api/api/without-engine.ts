@@ -20,7 +20,7 @@ const NEW_NETWORK = v.object({ Name: v.string(), Labels: v.nullish(v.record(v.st
 
 const NEW_VOLUME = v.object({ Name: v.nullish(v.string(), ''), Labels: NEW_NETWORK.entries.Labels });
 
-const networkOf = ({ Name, Labels }: Omit<DockerNetwork, 'Id'>): DockerNetwork => ({
+const networkOf = ({ Name, Labels }: Omit<DockerNetwork, 'Id'>): DockerNetwork & Record<string, unknown> => ({
   Name,
   Id: newId(),
   Created: isoTime(systemClock.now()),
