@@ -78,19 +78,19 @@ const quoted = (value: string): string =>
 
 /**
  * Lines for a shell or a .env file.
+ * @param settings undefined to print only the variables for containers
  * @param project the value of `PROJECT_VARIABLE`
  * @param inherited those of the shell, which may still have the variables of another project
  */
 export function shellExports(
-  settings: ClientSettings,
+  settings: ClientSettings | undefined,
   project: string,
   inherited: NodeJS.ProcessEnv,
   ofContainers?: NodeJS.ProcessEnv,
 ): string[] {
   const { JAVA_TOOL_OPTIONS, AWS_REGION } = inherited;
   const all: NodeJS.ProcessEnv = {
-    ...clientVariables({ JAVA_TOOL_OPTIONS, AWS_REGION }, settings),
-    [PROJECT_VARIABLE]: project,
+    ...(settings && { ...clientVariables({ JAVA_TOOL_OPTIONS, AWS_REGION }, settings), [PROJECT_VARIABLE]: project }),
     ...ofContainers,
   };
   const replaced = [

@@ -17,6 +17,7 @@ import { readyMessage, readyOutput } from './ending/ready-message.ts';
 import type { Start } from './plan/read-start.ts';
 import { prepareStart, readStartPlan, type StartPlan } from './plan/start-plan.ts';
 import { exitWith, isUserError, openLog, printError, Stopping } from '../process/index.ts';
+import { isOnlyForContainers } from '../settings/index.ts';
 import { runComposed } from './runners/composed.ts';
 import { runControlled } from './runners/controlled.ts';
 import { runInChildren } from './runners/in-children.ts';
@@ -118,6 +119,7 @@ export async function launch(
       {
         ...projectServiceOf(options, { plan, running, ready, diagnosis, files }),
         containerVariables: containers?.variables,
+        isOnlyForContainers: isOnlyForContainers(options),
       },
       dataFoldersOf(plan),
     );

@@ -54,6 +54,8 @@ export interface ProjectService {
   readonly secureFolder?: string | undefined;
   /** With `--containers`: those that lead Testcontainers to the Docker API of the project. */
   readonly containerVariables?: NodeJS.ProcessEnv | undefined;
+  /** Whether the broker runs only because `--containers` needs a project's process. */
+  readonly isOnlyForContainers?: boolean;
   /** One listener of each broker. */
   readonly brokers: readonly (Address & { readonly hasTls: boolean })[];
   readonly listeners: readonly Address[];

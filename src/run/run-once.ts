@@ -16,7 +16,7 @@ import {
   listenersOf,
 } from '../launch/index.ts';
 import { printClosingReport } from './closing-report.ts';
-import type { StartOptions } from '../settings/index.ts';
+import { isOnlyForContainers, ownBrokerFlagsOf, type StartOptions } from '../settings/index.ts';
 import { isVerbose, Stopping, UserCommand } from '../process/index.ts';
 import { endFaults, needsFreePorts, runningCompose } from './running-compose.ts';
 import { projectClients } from '../project/index.ts';
@@ -25,10 +25,6 @@ import { withoutGoTestCache } from './go-test-cache.ts';
 
 /** Variables of the command, which the broker would read as its own configs. */
 const OF_APPLICATION = /^(KAFKA_|SCHEMA_REGISTRY_|CLUSTER_ID$)/;
-
-/** These describe the run's own broker, and not its containers. */
-const OWN_BROKER_FLAG =
-  /^--(brokers|compose|config|contents|data-dir|faults|from|port|properties|secure|sign-in|topics)$/;
 
 /**
  * Starts the brokers, runs the command, stops the brokers, and exits with the code of the command.
@@ -99,12 +95,12 @@ export async function runOnce(
  */
 function withContainers(options: StartOptions): StartOptions {
   if (options.containers !== true || options.mode === 'server') return options;
-  const flags = [...(options.givenFlags?.keys() ?? [])].filter((flag) => OWN_BROKER_FLAG.test(flag));
+  const flags = ownBrokerFlagsOf(options);
   if (flags.length > 0)
     process.stderr.write(
       `ottla: only the run's own broker gets ${flags.join(', ')}; a container has its own settings\n`,
     );
-  return flags.length > 0 || (options.compose ?? options.contents) ? options : { ...options, clientVariables: false };
+  return isOnlyForContainers(options) ? { ...options, clientVariables: false } : options;
 }
 
 /** Its folder gets the reports of the brokers which the command starts. */

@@ -81,3 +81,4 @@ export { BROKER_FILE, readBrokerFile, SECURE_LISTENERS } from './broker-file.ts'
 export { ORIGINS } from './cluster-settings.ts';
 export type { Origin } from './start-options.ts';
 export { flagValue, typedConfigValue, withHiddenArguments, withHiddenSecrets } from './secret-flags.ts';
+export { isOnlyForContainers, ownBrokerFlagsOf } from './own-broker.ts';

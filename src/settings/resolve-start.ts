@@ -13,6 +13,7 @@ import {
   type StartFlags,
   type StartOptions,
 } from './start-options.ts';
+import { isOnlyForContainers } from './own-broker.ts';
 import { configKey, refuseBeyondRepository, repositorySettingsOf } from './repository-rights.ts';
 import { PrivateFolder } from '../base/index.ts';
 
@@ -58,6 +59,7 @@ export function resolveStart(
   ]);
   const options = withMode(
     {
+      ...(caller === 'start' && isOnlyForContainers(given) && { port: 0, memory: true as const }),
       ...given,
       ...(given.configOnce && { config: new Map([...(given.config ?? []), ...given.configOnce]) }),
       ...(addsRegistry && { schemaRegistry: true, schemaRegistryPort: 0 }),

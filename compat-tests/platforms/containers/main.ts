@@ -497,6 +497,36 @@ const checks: Record<string, () => Promise<void>> = {
     client.end();
     await until(async () => (await ottla.inspect(own)).Id !== own, 'it is removed', PATIENCE_MS);
   },
+  async 'a consumer that runs in an exec prints its records before it ends'() {
+    using ottla = await openRun();
+    const id = await ottla.start(KAFKA);
+    await ottla.logHas(id, 'Kafka Server started');
+    const script = (name: string): string =>
+      `/opt/kafka/bin/kafka-console-${name}.sh --bootstrap-server localhost:9092 --topic orders`;
+    assert.equal((await ottla.exec(id, `echo tea | ${script('producer')}`)).code, 0);
+    const Cmd = `${script('consumer')} --from-beginning`.split(' ');
+    const { Id } = (await ottla.call('POST', `/containers/${id}/exec`, { Cmd, Tty: true, AttachStdout: true })).json();
+    const started = request({ socketPath: ottla.socketPath, method: 'POST', path: `/exec/${Id}/start` }).end('{}');
+    const [response] = (await once(started, 'response')) as [IncomingMessage];
+    assert.equal(String((await once(response, 'data', { signal: AbortSignal.timeout(PATIENCE_MS) }))[0]), 'tea\r\n');
+    response.destroy();
+  },
+  'a start for containers alone leaves the usual ports, the folder and the variables of clients to the suite'() {
+    const cwd = mkdtempSync(join(home, 'project-'));
+    const ottla = (...words: string[]): string =>
+      execFileSync(process.execPath, [OTTLA, ...words], { cwd, env, encoding: 'utf8' });
+    try {
+      assert.doesNotMatch(ottla('start', '-d', '--containers'), /:(9092|8081|9021|9404)\b/);
+      ottla('restart');
+      assert.match(
+        ottla('status', '--env'),
+        /^(export (DOCKER_HOST|OTTLA_CONTAINERS|TESTCONTAINERS_\w+)=.*\n|unset .*\n)+$/,
+      );
+      assert.deepEqual(readdirSync(cwd), []);
+    } finally {
+      ottla('stop');
+    }
+  },
   async 'a project serves the API at a path that stays, with the images of its file'() {
     const cwd = join(home, 'project');
     mkdirSync(cwd);

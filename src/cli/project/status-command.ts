@@ -50,7 +50,7 @@ async function exportsOf(service: ProjectService, folder: string, user: string |
   const signIn =
     user === undefined ? settings.signIn : await (await import('./service-user.ts')).prepareUser(service, user);
   return shellExports(
-    { ...settings, signIn },
+    service.isOnlyForContainers === true ? undefined : { ...settings, signIn },
     projectVariable({ folder, service }),
     process.env,
     service.containerVariables,

@@ -166,9 +166,17 @@ export class ContainerRoutes {
       const input = AttachStdin && upgraded !== undefined ? await readAll(upgraded, MAX_ARCHIVE_BYTES) : undefined;
       const command = { words: Cmd, variables: variablesOf(exec.Env), folder: exec.WorkingDir || undefined, input };
       await this.#lifecycle.settle(container);
-      const { status, stdout, stderr } = await this.#lifecycle.run(container, command);
-      if (AttachStdout) stream?.write({ stream: 'stdout', text: stdout });
-      if (AttachStderr) stream?.write({ stream: 'stderr', text: stderr });
+      const print = ({ stdout, stderr }: { readonly stdout: string; readonly stderr: string }): void => {
+        if (AttachStdout) stream?.write({ stream: 'stdout', text: stdout });
+        if (AttachStderr) stream?.write({ stream: 'stderr', text: stderr });
+      };
+      // A shell prints at its end, because the interpreter applies a redirection such as `2>&1` only to the whole output of a program.
+      const isKafkaScript = /(^|\/)kafka-[^/]+$/.test(Cmd[0] ?? '');
+      const { status, ...rest } = await this.#lifecycle.run(container, {
+        ...command,
+        print: isKafkaScript ? print : undefined,
+      });
+      print(rest);
       container.emit('changed');
       if (status === undefined && container.isRunning) await once(container, 'exited');
       exec.exitCode = status ?? EXIT.killed;

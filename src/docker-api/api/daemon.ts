@@ -1,6 +1,6 @@
 /** Decides for each request of the Docker Engine API whether Ottla or the user's engine answers it. */
 import * as v from 'valibot';
-import { isLoopback } from '../../base/index.ts';
+import { isLoopback, shellWord } from '../../base/index.ts';
 import { hostsIn } from '../../containers/container/index.ts';
 import {
   countsAs,
@@ -105,7 +105,7 @@ export class Daemon {
       return new DockerError(501, `the setting images leaves ${image} to Docker, but ${reason}`);
     return new DockerError(
       501,
-      `${image} is no image that Ottla replaces, and ${reason}. If it is a Kafka under another name, say which with --images`,
+      `${image} is no image that Ottla replaces, and ${reason}. If it is a Kafka under another name, name the original, as in --images ${shellWord(`${image}=apache/kafka:4.4.0`)}`,
     );
   }
 

@@ -22,6 +22,8 @@ export interface Command {
   readonly folder?: string | undefined;
   readonly input?: Buffer | undefined;
   readonly signal?: AbortSignal;
+  /** Gets the output while the command runs. The result has only the rest. */
+  readonly print?: Live['print'];
 }
 
 export interface CommandResult {
@@ -247,13 +249,13 @@ export class Lifecycle {
     });
   }
 
-  async run(container: HostedContainer, command: Command, print?: Live['print']): Promise<CommandResult> {
-    const { words, variables, folder = container.service.workingFolder, input = Buffer.alloc(0) } = command;
+  async run(container: HostedContainer, command: Command, isMain = false): Promise<CommandResult> {
+    const { words, print, variables, folder = container.service.workingFolder, input = Buffer.alloc(0) } = command;
     const { withImage, files, life } = container;
     const signal = AbortSignal.any([life.signal, command.signal ?? []].flat());
     const service = { ...withImage, environment: { ...withImage.environment, ...variables }, workingFolder: folder };
     const sleep: Live['sleep'] = async (ms, ending, isPolling) => {
-      const kind = print === undefined ? 'other' : isPolling ? 'polling' : 'main';
+      const kind = !isMain ? 'other' : isPolling ? 'polling' : 'main';
       if (kind === 'polling' && container.servers.length === 0)
         await container.waitingPorts.open(service.ports.map(({ port }) => port));
       return this.#sleep(container, ms, ending, kind);
@@ -286,10 +288,12 @@ export class Lifecycle {
       container.log.print(stdout);
       container.log.print(stderr, 'stderr');
     };
-    const result = await this.run(container, { words: commandOf(container.service) }, print).catch((error: unknown) => {
-      this.#summary.refused(container, `Ottla has failed: ${messageOf(error)}`);
-      return { status: 1, stdout: '', stderr: `ottla: ${(error as Error).stack}\n` };
-    });
+    const result = await this.run(container, { words: commandOf(container.service), print }, true).catch(
+      (error: unknown) => {
+        this.#summary.refused(container, `Ottla has failed: ${messageOf(error)}`);
+        return { status: 1, stdout: '', stderr: `ottla: ${(error as Error).stack}\n` };
+      },
+    );
     print(result.status === undefined ? { stdout: '', stderr: '' } : result);
     return result.status;
   }

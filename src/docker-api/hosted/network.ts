@@ -69,6 +69,7 @@ async function runClient(container: HostedContainer, call: Call, servers: Server
     route: (to: Address) => routeOf(container, to),
     signal: call.signal ?? container.life.signal,
     release: releaseOf(service, false).release,
+    print: call.print,
   };
   return scripts.runScriptIn(surroundings, name, args, name === 'kafka-console-producer' ? call.input() : undefined);
 }

@@ -143,18 +143,25 @@ export function runScriptOn(
   input?: Buffer,
 ): Promise<Result> {
   const client = new Client({ transport: brokerTransport(access), clock: systemClock });
-  return captured(input, undefined, (terminal) => runScript(name, args, terminal, client));
+  return captured(input, {}, (terminal) => runScript(name, args, terminal, client));
 }
+
+/** Gets the output while a script runs. The result then has none. */
+type Print = (output: Pick<Result, 'stdout' | 'stderr'>) => void;
 
 /** Runs a client script with the files and the network of a container. The signal stands for SIGTERM. */
 export function runScriptIn(
-  container: Pick<ClientEnvironment, 'fs' | 'route'> & { readonly signal: AbortSignal; readonly release: string },
+  container: Pick<ClientEnvironment, 'fs' | 'route'> & {
+    readonly signal: AbortSignal;
+    readonly release: string;
+    readonly print: Print | undefined;
+  },
   name: string,
   args: readonly string[],
   input?: Buffer,
 ): Promise<Result> {
   const { signal } = container;
-  return captured(input, signal, async (terminal) => {
+  return captured(input, container, async (terminal) => {
     const session = new Session(terminal, { ...SYSTEM, ...container });
     session.printsDeprecations = Number(container.release) >= RENAMING_RELEASE;
     const running = runSession(name, args, session);
@@ -167,7 +174,7 @@ export function runScriptIn(
 
 async function captured(
   input: Buffer | undefined,
-  signal: AbortSignal | undefined,
+  { signal, print }: { readonly signal?: AbortSignal; readonly print?: Print | undefined },
   run: (terminal: Terminal) => Promise<void>,
 ): Promise<Result> {
   const streams = {
@@ -177,7 +184,13 @@ async function captured(
   };
   const once: Terminal['once'] = (name, stop) => name === 'SIGTERM' && signal?.addEventListener('abort', stop);
   const terminal: Terminal = { ...streams, env: {}, cwd: () => process.cwd(), once };
-  const output = Promise.all([text(streams.stdout), text(streams.stderr)]);
+  const read = async (name: 'stdout' | 'stderr'): Promise<string> => {
+    if (print === undefined) return text(streams[name]);
+    for await (const part of streams[name].setEncoding('utf8'))
+      print({ stdout: '', stderr: '', [name]: part as string });
+    return '';
+  };
+  const output = Promise.all([read('stdout'), read('stderr')]);
   await run(terminal);
   streams.stdout.end();
   streams.stderr.end();

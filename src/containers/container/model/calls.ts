@@ -23,6 +23,8 @@ export interface Call {
   readonly read: (path: string) => Promise<string | undefined>;
   /** In a live container: its stop, or the end of a `timeout`. */
   readonly signal?: AbortSignal;
+  /** Set if the script does not use the output, so that a long-running program can print it at once. */
+  readonly print?: Live['print'];
 }
 
 export interface Answer {

@@ -235,6 +235,7 @@ class Container {
     if (!this.#programs.isRehearsal && UNDECODED.test(passed)) this.#stop(undefined, GARBLED);
     if (!this.#programs.isRehearsal && hasRoundedNumber(args.join(' '))) this.#stop(undefined, TOO_LARGE);
     if (this.#signal.aborted) return SUCCESS;
+    const isDropped = this.#live !== undefined && !this.#stack.some(({ output }) => output);
     const answer = await this.#programs.run({
       name,
       path,
@@ -243,12 +244,13 @@ class Container {
       input,
       doubt: this.#doubt,
       signal: this.#signal,
+      print: isDropped ? this.#live?.print : undefined,
       read: (file) => this.#read(file, process.cwd),
     });
     if (answer === undefined) return this.#unknown('result', `needs the result of ${name}, which Ottla cannot run`);
     if (answer.isServer === true && this.#jobs.fill(true).length === 0) return this.#stay();
     const { status, stderr = '' } = answer;
-    const isDropped = this.#live !== undefined && !this.#stack.some(({ output }) => output);
+
     const stdout =
       answer.stdout ??
       (isDropped ? '' : undefined) ??
