@@ -131,7 +131,8 @@ export function fetchResponse(
   options: FetchOptions = {},
 ): Promise<Infer<typeof FetchResponse>> {
   const { version = 12, session, partitionMaxBytes = 1 << 20, isolationLevel = 0, ...rest } = options;
-  const { maxWaitMs = 0, minBytes = 1, maxBytes = 1 << 20, ...epochs } = rest;
+  // A test broker ends a waiting fetch early, in real time, unless the fetch asks for more than one byte. Each batch has more.
+  const { maxWaitMs = 0, minBytes = maxWaitMs > 0 ? 2 : 1, maxBytes = 1 << 20, ...epochs } = rest;
   const partition = { partition: 0, fetchOffset, partitionMaxBytes, ...epochs };
   return wire.request(Fetch, version, {
     maxWaitMs,

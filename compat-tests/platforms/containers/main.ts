@@ -24,7 +24,7 @@ import { parse } from 'yaml';
 import { FIELDS } from '../../../src/docker-api/hosted/fields.ts';
 import { fc } from '../../../test/support/fast-check.ts';
 import { until } from '../../../test/support/until.ts';
-import { repository } from '../../support/brokers.ts';
+import { freePort, repository } from '../../support/brokers.ts';
 import { Tally } from '../../support/tally.ts';
 import { testcontainersForGo, testcontainersForNode, testcontainersForPython } from '../../support/toolchain.ts';
 import { assertServes } from '../image/clients.ts';
@@ -496,6 +496,20 @@ const checks: Record<string, () => Promise<void>> = {
     assert.equal(String((await once(client, 'data'))[0]), 'ACK\n');
     client.end();
     await until(async () => (await ottla.inspect(own)).Id !== own, 'it is removed', PATIENCE_MS);
+  },
+  async 'the image of gnomock has its broker on BROKER_PORT, and a registry'() {
+    using ottla = await openRun();
+    const port = await freePort();
+    const id = await ottla.start({
+      Image: 'docker.io/lensesio/fast-data-dev:3.6.1-L0',
+      Env: ['ADV_HOST=127.0.0.1', `BROKER_PORT=${port}`],
+      HostConfig: {
+        PortBindings: { [`${port}/tcp`]: [{ HostPort: String(port) }], '8081/tcp': [{}], '3030/tcp': [{}] },
+      },
+    });
+    await ottla.logHas(id, 'Kafka version: 3.6');
+    await assertServes(port);
+    assert.deepEqual(await ottla.exec(id, 'curl -s localhost:8081/subjects'), { code: 0, output: '[]' });
   },
   async 'a consumer that runs in an exec prints its records before it ends'() {
     using ottla = await openRun();

@@ -4,7 +4,7 @@ import type { Address } from '../../adapters/network/index.ts';
 import {
   hostsIn,
   httpPortsOf,
-  isConfluentLocal,
+  builtInPortsOf,
   portsIn,
   roleOf,
   zooKeeperPortOf,
@@ -45,9 +45,12 @@ export function networkOf(
     const node = nodes.find((each) => each.service.name === service.name);
     if (role === 'other') return service.name === client.name && service.ports.length === 0 ? undefined : 'assumed';
     if (role === 'registry' || role === 'proxy') return httpPortsOf(service, role).includes(port) ? 'other' : undefined;
-    const { registryPorts = [], proxyPorts = [], admin } = node?.redpanda ?? {};
-    const ofProxy = isConfluentLocal(service) ? httpPortsOf(service, 'proxy') : proxyPorts;
-    if ([node?.innerPorts ?? [], registryPorts, ofProxy, admin?.port].flat().includes(port)) return 'other';
+    const {
+      registryPorts = builtInPortsOf(service, 'registry'),
+      proxyPorts = builtInPortsOf(service, 'proxy'),
+      admin,
+    } = node?.redpanda ?? {};
+    if ([node?.innerPorts ?? [], registryPorts, proxyPorts, admin?.port].flat().includes(port)) return 'other';
     // The command of a broker can start its own ZooKeeper.
     const hasZooKeeper = role === 'zookeeper' || reaches(service, node?.given.get(ZOOKEEPER) ?? 'none', [service]);
     return hasZooKeeper && [zooKeeperPortOf(service), ...ofZooKeeper].includes(port) ? 'zookeeper' : undefined;

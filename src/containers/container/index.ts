@@ -34,7 +34,7 @@ export {
   FIRST_GENERATED_ID,
   httpPortsOf,
   isBroker,
-  isConfluentLocal,
+  builtInPortsOf,
   registryConfigsOf,
   roleOf,
   zooKeeperPortOf,

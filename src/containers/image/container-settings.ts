@@ -9,6 +9,7 @@ import {
   type StartOptions,
 } from '../../settings/index.ts';
 import { ignoredVariables, releaseOf, type ContainerDescription } from './description.ts';
+import { imageOf } from './images.ts';
 import { advertisesHostName, listenerConfigs } from './listener-configs.ts';
 import { securityConfigs } from './security-configs.ts';
 import { topicsToCreate } from './topics-variable.ts';
@@ -35,20 +36,11 @@ export interface ContainerSettings extends Pick<InitialContents, 'topics' | 'use
   readonly notes: Readonly<Record<'configs' | 'listeners' | 'security', readonly string[]>>;
 }
 
-/** The default listeners of the image `confluent-local`, for a container that sets only the advertised ones. */
-const LOCAL_LISTENERS = {
-  KAFKA_LISTENERS: 'PLAINTEXT://localhost:29092,CONTROLLER://localhost:29093,PLAINTEXT_HOST://0.0.0.0:9092',
-  KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,PLAINTEXT_HOST:PLAINTEXT',
-};
-
 /** The variables that its image reads. */
 export function effectiveVariables(container: ContainerDescription): Variables {
   const ignored = ignoredVariables(container);
   const { image, environment } = container;
-  const hasLocal =
-    image.includes('confluent-local') &&
-    environment['KAFKA_ADVERTISED_LISTENERS']?.includes('PLAINTEXT_HOST:') === true;
-  const all = { ...(hasLocal && LOCAL_LISTENERS), ...environment };
+  const all = { ...imageOf(image).defaults?.(environment), ...environment };
   return Object.fromEntries(Object.entries(all).filter(([name]) => !ignored.includes(name)));
 }
 

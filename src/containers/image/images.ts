@@ -1,5 +1,7 @@
 /** The images that Ottla stands for. The facts of each row are from the Dockerfile, the scripts and the log of that image. */
 
+import type { Variables } from './variables.ts';
+
 export type Role = 'kafka' | 'redpanda' | 'registry' | 'proxy' | 'zookeeper' | 'ryuk' | 'other';
 
 export interface Image {
@@ -20,7 +22,11 @@ export interface Image {
   readonly startLines?: readonly string[];
   /** A file that its server reads at the start. */
   readonly configFile?: string;
-  /** Whether its makers publish it for other uses than Kafka too. */
+  /** The servers that run beside its broker. */
+  readonly builtIn?: readonly Role[];
+  /** The defaults that its start script gives to variables. */
+  readonly defaults?: (environment: Variables) => Variables;
+  /** Whether it has other uses than Kafka too, so that an engine runs it if there is one. */
   readonly isGeneral?: true;
 }
 
@@ -48,6 +54,12 @@ const REGISTRY = {
 const ZOOKEEPER = { role: 'zookeeper', ports: [2181, 2888, 3888] } as const;
 const OF_CONFLUENT = { command: ['/etc/confluent/docker/run'] };
 
+/** The default listeners of the image `confluent-local`, for a container that sets only the advertised ones. */
+const LOCAL_LISTENERS = {
+  KAFKA_LISTENERS: 'PLAINTEXT://localhost:29092,CONTROLLER://localhost:29093,PLAINTEXT_HOST://0.0.0.0:9092',
+  KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,PLAINTEXT_HOST:PLAINTEXT',
+};
+
 /** The first row that matches applies. */
 const IMAGES: readonly Image[] = [
   {
@@ -57,7 +69,28 @@ const IMAGES: readonly Image[] = [
     command: ['/etc/kafka/docker/run'],
   },
   { names: named('cp-(enterprise-)?kafka', 'cp-server'), ...KAFKA, ...OF_CONFLUENT },
-  { names: named('confluent-local'), ...KAFKA, ...OF_CONFLUENT, ports: [9092, 8082] },
+  {
+    names: named('confluent-local'),
+    ...KAFKA,
+    ...OF_CONFLUENT,
+    ports: [9092, 8082],
+    builtIn: ['proxy'],
+    defaults: ({ KAFKA_ADVERTISED_LISTENERS: advertised }) =>
+      advertised?.includes('PLAINTEXT_HOST:') === true ? LOCAL_LISTENERS : {},
+  },
+  {
+    names: named('(lensesio|landoop)/fast-data-dev'),
+    ...KAFKA,
+    ports: [2181, 3030, 3031, 8081, 8082, 8083, 9092],
+    builtIn: ['registry', 'proxy'],
+    defaults: ({ BROKER_PORT: port, ADV_HOST: host }) => ({
+      KAFKA_BROKER_ID: '0',
+      KAFKA_LISTENERS: `PLAINTEXT://:${port || 9092}`,
+      ...(host && { KAFKA_ADVERTISED_LISTENERS: `PLAINTEXT://${host}:${port || 9092}` }),
+    }),
+    // It also has Kafka Connect, sample topics and web pages.
+    isGeneral: true,
+  },
   {
     names: named('bitnami\\w*/kafka'),
     ...KAFKA,

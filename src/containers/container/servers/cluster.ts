@@ -18,7 +18,7 @@ import {
   HTTP_SERVICES,
   httpPortsOf,
   isBroker,
-  isConfluentLocal,
+  builtInPortsOf,
   ORIGINS,
   registryConfigsOf,
   roleOf,
@@ -201,7 +201,6 @@ function httpService(
   notes: Notes,
   isNeeded: boolean,
 ): { readonly service: ContainerSpec; readonly port: number; readonly ports: readonly number[] } | undefined {
-  const { port: usual } = HTTP_SERVICES[role];
   const published = (service: ContainerSpec, targets: readonly number[]): number | undefined =>
     targets.map((target) => publishedAs(service, target)).findLast((each) => each !== undefined)?.port ??
     (isNeeded && targets.length > 0 ? 0 : undefined);
@@ -219,7 +218,7 @@ function httpService(
     };
   }
   const { service, redpanda } = broker;
-  const builtIn = redpanda?.[`${role}Ports`] ?? (role === 'proxy' && isConfluentLocal(service) ? [usual] : []);
+  const builtIn = redpanda?.[`${role}Ports`] ?? builtInPortsOf(service, role);
   const port = published(service, builtIn);
   return port === undefined ? undefined : { service, port, ports: [...builtIn, port] };
 }

@@ -39,8 +39,9 @@ export function registryConfigsOf({ image, environment }: ContainerSpec): Map<st
   return new Map(configs.filter((entry): entry is [string, string] => Boolean(entry[1])));
 }
 
-/** The image has the HTTP proxy beside the broker. */
-export const isConfluentLocal = ({ image }: ContainerSpec): boolean => image.includes('confluent-local');
+/** The ports of a schema registry or an HTTP proxy that the image has beside its broker. */
+export const builtInPortsOf = (service: ContainerSpec, role: keyof typeof HTTP_SERVICES): number[] =>
+  imageOf(service.image).builtIn?.includes(role) === true ? httpPortsOf(service, role) : [];
 
 export function roleOf(service: ContainerSpec): Role {
   if (service.image === FOR_DOCKER) return 'other';
