@@ -95,12 +95,16 @@ export async function runOnce(
  */
 function withContainers(options: StartOptions): StartOptions {
   if (options.containers !== true || options.mode === 'server') return options;
-  const flags = ownBrokerFlagsOf(options);
+  // The `port: auto` of a file is meant for `ottla start`.
+  const givenFlags = new Map(options.givenFlags);
+  if (options.fromFile?.includes('port') === true) givenFlags.delete('--port');
+  const asked = { ...options, givenFlags };
+  const flags = ownBrokerFlagsOf(asked);
   if (flags.length > 0)
     process.stderr.write(
       `ottla: only the run's own broker gets ${flags.join(', ')}; a container has its own settings\n`,
     );
-  return isOnlyForContainers(options) ? { ...options, clientVariables: false } : options;
+  return isOnlyForContainers(asked) ? { ...options, clientVariables: false } : options;
 }
 
 /** Its folder gets the reports of the brokers which the command starts. */

@@ -69,7 +69,8 @@ async function createInstance(
 async function untilSumsAreComplete(broker: Broker, results: Results, limitMs: number): Promise<void> {
   const deadline = Date.now() + limitMs;
   for (;;) {
-    const [balances, turnover] = [await lastValues(broker, 'balances'), await lastValues(broker, 'turnover')];
+    const balances = await lastValues(broker, 'balances');
+    const turnover = await lastValues(broker, 'turnover');
     if (countOf(balances) >= countOf(results.balances) && countOf(turnover) >= countOf(results.turnover)) return;
     if (Date.now() > deadline)
       throw new Error(

@@ -56,7 +56,8 @@ async function runTurn(broker: Broker, number: number): Promise<Turn> {
 
 /** Fails with the first lines that differ. */
 function assertSame(actual: readonly string[], expected: readonly string[]): void {
-  const [actualLines, expectedLines] = [new Set(actual), new Set(expected)];
+  const actualLines = new Set(actual);
+  const expectedLines = new Set(expected);
   const lost = expected.filter((line) => !actualLines.has(line));
   const added = actual.filter((line) => !expectedLines.has(line));
   assert.ok(

@@ -203,7 +203,7 @@ const SHOP = {
   },
 };
 
-const checks: Record<string, () => Promise<void>> = {
+const checks: Record<string, () => Promise<void> | void> = {
   async 'Testcontainers for Node'() {
     const words = [
       process.execPath,
@@ -525,6 +525,28 @@ const checks: Record<string, () => Promise<void>> = {
     assert.equal(String((await once(response, 'data', { signal: AbortSignal.timeout(PATIENCE_MS) }))[0]), 'tea\r\n');
     response.destroy();
   },
+  async 'an exec with a terminal runs a script although its input stays open, and refuses a shell'() {
+    using ottla = await openRun();
+    const id = await ottla.start(KAFKA);
+    await ottla.logHas(id, 'Kafka Server started');
+    const exec = (line: string) =>
+      ottla.call('POST', `/containers/${id}/exec`, {
+        Cmd: line.split(' '),
+        Tty: true,
+        AttachStdin: true,
+        AttachStdout: true,
+      });
+    assert.match((await exec('bash')).json().message, /no interactive terminal/);
+    const { Id } = (
+      await exec('/opt/kafka/bin/kafka-topics.sh --bootstrap-server localhost:9092 --create --topic orders')
+    ).json();
+    const headers = { Connection: 'Upgrade', Upgrade: 'tcp' };
+    const started = request({ socketPath: ottla.socketPath, method: 'POST', path: `/exec/${Id}/start`, headers }).end(
+      '{}',
+    );
+    const [, socket, head] = (await once(started, 'upgrade')) as [IncomingMessage, Duplex, Buffer];
+    assert.equal(String(head) + (await text(socket)), 'Created topic orders.\r\n');
+  },
   'a start for containers alone leaves the usual ports, the folder and the variables of clients to the suite'() {
     const cwd = mkdtempSync(join(home, 'project-'));
     const ottla = (...words: string[]): string =>
@@ -544,7 +566,10 @@ const checks: Record<string, () => Promise<void>> = {
   async 'a project serves the API at a path that stays, with the images of its file'() {
     const cwd = join(home, 'project');
     mkdirSync(cwd);
-    writeFileSync(join(cwd, 'ottla.yaml'), 'cluster: { port: auto, images: { corp/broker: apache/kafka } }');
+    writeFileSync(
+      join(cwd, 'ottla.yaml'),
+      'cluster: { port: auto, images: { corp/broker: apache/kafka, corp/other: docker } }',
+    );
     const ottla = (words: string[], variables = {}): string =>
       execFileSync(process.execPath, [OTTLA, ...words], { cwd, env: { ...env, ...variables }, encoding: 'utf8' });
     const DOCKER_HOST = /DOCKER_HOST=(\S+)/.exec(ottla(['start', '-d', '--containers']))?.[1] ?? '';

@@ -205,7 +205,9 @@ function examine(
 ): ExaminedPartition[] {
   const heldOf = byPartition(held);
   return partitions.map((each) => {
-    const [offset, stableEnd = Infinity, end] = [firstUnreadOffset(each), bounds.stableEndOf(each), each.end];
+    const offset = firstUnreadOffset(each);
+    const stableEnd = bounds.stableEndOf(each) ?? Infinity;
+    const end = each.end;
     const next = end !== undefined && (offset >= end || hasNoRecords(each)) ? null : watch.readingOf(each)?.next;
     // A group with an offset after the last stable one reads uncommitted records.
     const waits = offset <= stableEnd && stableEnd <= (next?.offset ?? offset) && stableEnd < (end ?? 0);

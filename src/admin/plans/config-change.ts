@@ -92,10 +92,8 @@ async function deletingValues(
             type === 'topic' ? (await client.metadata([])).brokers[0]?.nodeId : Number(seen.name),
           )
         : undefined);
-    const [from = '-1', to] = [
-      entry.value ?? (await fallback()),
-      change.value ?? (await fallback()) ?? DEFAULTS.get(config),
-    ];
+    const from = entry.value ?? (await fallback()) ?? '-1';
+    const to = change.value ?? (await fallback()) ?? DEFAULTS.get(config);
     if (to === undefined) throw invalid(`the inherited value of ${change.name} cannot be read`);
     if (deletesRecords(config, from, to)) values.set(config, to);
   }

@@ -1,5 +1,7 @@
 import type { Command, Option } from 'commander';
 
+const isPlainObject = (value: unknown): value is Record<string, unknown> => value?.constructor === Object;
+
 /** The flags of `start` and `run` that `--matrix` has as axes. */
 export const isAxis = (option: Option): boolean => /^(as|brokers|sign-in)$/.test(option.name());
 
@@ -34,7 +36,12 @@ export function refuseRepeatedFlags(command: Command, options: readonly Option[]
 /** Whether the flag collects its values, instead of replacing the earlier one. */
 function includesAll(value: unknown, earlier: unknown): boolean {
   if (Array.isArray(value) && Array.isArray(earlier)) return new Set(value).isSupersetOf(new Set(earlier));
-  return value instanceof Map;
+  if (value instanceof Map) return true;
+  return (
+    isPlainObject(value) &&
+    isPlainObject(earlier) &&
+    Object.entries(earlier).every(([name, each]) => value[name] === each)
+  );
 }
 
 function advice(command: Command, option: Option): string {

@@ -238,6 +238,7 @@ describe('a broker', () => {
     ['quay.io/strimzi/kafka:0.43.0-kafka-3.8.0', '3.8'],
     ['apache/kafka:latest', '4.4'],
     ['example/kafka:1.0', '4.4'],
+    ['confluentinc/cp-kafka:1.4.2', '4.4'],
   ])('with the image %s imitates %s, unless the user names a release', async (image, release) => {
     expect((await read({ kafka: kafka({}, { image }) })).clusters[0].release).toBe(release);
     expect((await read({ kafka: kafka({}, { image }) }, { options: { as: '4.1' } })).clusters[0].release).toBe('4.1');

@@ -29,7 +29,10 @@ function releaseOfTag(container: ContainerDescription): readonly [number, number
     /^(\d+)(?:\.(\d+))?/.exec(isOfWurstmeister ? tag.replace(/^2\.1\d-/, '') : tag)?.map(Number) ?? [];
   if (major === undefined || minor === undefined) return isOfWurstmeister ? [2, 8] : undefined;
   if (Number.isNaN(minor)) return major === 2 ? [2, 8] : major === 3 ? [3, 9] : undefined;
-  if (!repository.includes('confluentinc')) return [major, minor];
+  const isOfConfluent = repository.includes('confluentinc');
+  // A company's image can have its own numbers, such as 1.4 or 2024.10.
+  if (major >= 100 || (isOfConfluent && major < 3)) return undefined;
+  if (!isOfConfluent) return [major, minor];
   // Confluent Platform 7.0 has Kafka 3.0, 6.0 has 2.6, 5.0 has 2.0, 4.0 has 1.0, and 3.3 has 0.11.
   if (major === 3) return [0, minor < 3 ? 10 : 11];
   if (major === 6) return [2, minor + 6];

@@ -167,7 +167,8 @@ function usersOf(
       .map((name) => valueOf(variables, `KAFKA_${name}`))
       .find((value) => value !== undefined)
       ?.split(/[,;\s]+/);
-  const [names = ['user'], passwords] = [list('USER'), list('PASSWORD')];
+  const names = list('USER') ?? ['user'];
+  const passwords = list('PASSWORD');
   if (names.length !== (passwords?.length ?? 1))
     refuse(
       'KAFKA_CLIENT_PASSWORDS',

@@ -30,6 +30,10 @@ interface Exec extends v.InferOutput<typeof EXEC> {
   exitCode: number | null;
 }
 
+const KAFKA_SCRIPT = /(^|\/)kafka-[^/]+$/;
+/** The commands that would wait for a user's typing: a shell without a script, and the producers. */
+const READS_INPUT = /^(\S*\/)?((ba)?sh$|kafka-console-producer|rpk topic produce)/;
+
 const DEFAULT_GRACE_S = 10;
 const MAX_EXECS = 10_000;
 /** Docker's library for Python loses the output that arrives together with the headers. */
@@ -124,8 +128,14 @@ export class ContainerRoutes {
       }
       case 'POST exec': {
         need(container.status === 'running', container.isRunning ? 'is paused' : 'is not running');
+        const exec = await exchange.json(EXEC);
+        if (exec.Tty && exec.AttachStdin && READS_INPUT.test(exec.Cmd.join(' ')))
+          throw new DockerError(
+            501,
+            'Ottla has no interactive terminal: leave out -t, and pass the input through a pipe',
+          );
         const Id = newId();
-        this.#execs.set(Id, { ...(await exchange.json(EXEC)), container, hasStarted: false, exitCode: null });
+        this.#execs.set(Id, { ...exec, container, hasStarted: false, exitCode: null });
         if (this.#execs.size > MAX_EXECS) this.#execs.delete(this.#execs.keys().next().value ?? '');
         return exchange.send(201, { Id });
       }
@@ -163,7 +173,10 @@ export class ContainerRoutes {
     try {
       const { upgraded, request } = exchange;
       if (/python/i.test(request.headers['user-agent'] ?? '')) await sleep(systemClock, AFTER_HEADERS_MS);
-      const input = AttachStdin && upgraded !== undefined ? await readAll(upgraded, MAX_ARCHIVE_BYTES) : undefined;
+      // A program gets its whole input at its start, and the input of a terminal or of an idle caller has no end.
+      const [program = ''] = Cmd;
+      const mayRead = AttachStdin && !Tty && (!KAFKA_SCRIPT.test(program) || READS_INPUT.test(program));
+      const input = mayRead && upgraded !== undefined ? await readAll(upgraded, MAX_ARCHIVE_BYTES) : undefined;
       const command = { words: Cmd, variables: variablesOf(exec.Env), folder: exec.WorkingDir || undefined, input };
       await this.#lifecycle.settle(container);
       const print = ({ stdout, stderr }: { readonly stdout: string; readonly stderr: string }): void => {
@@ -171,10 +184,9 @@ export class ContainerRoutes {
         if (AttachStderr) stream?.write({ stream: 'stderr', text: stderr });
       };
       // A shell prints at its end, because the interpreter applies a redirection such as `2>&1` only to the whole output of a program.
-      const isKafkaScript = /(^|\/)kafka-[^/]+$/.test(Cmd[0] ?? '');
       const { status, ...rest } = await this.#lifecycle.run(container, {
         ...command,
-        print: isKafkaScript ? print : undefined,
+        print: KAFKA_SCRIPT.test(program) ? print : undefined,
       });
       print(rest);
       container.emit('changed');

@@ -213,6 +213,7 @@ export const filtersOf = (container: HostedContainer): Record<string, (wanted: s
   name: (wanted) => matchesName(container.service.name, wanted),
   label: (wanted) => hasLabel(container.labels, wanted),
   status: (wanted) => container.status === wanted,
+  health: (wanted) => wanted === (container.service.healthCheck ? container.health.Status : 'none'),
   ancestor: (wanted) => [wanted, `${wanted}:latest`].includes(container.creation.Image),
   network: (wanted) => [...container.networks].some(([name, { id }]) => wanted === name || wanted === id),
 });

@@ -11,6 +11,7 @@ import { GATEWAY, matchesName } from './inspection.ts';
 export interface DockerNetwork {
   readonly Id: string;
   readonly Name: string;
+  readonly Created?: string;
   readonly Labels: Readonly<Record<string, string>>;
 }
 
@@ -20,10 +21,7 @@ const NEW_NETWORK = v.object({ Name: v.string(), Labels: v.nullish(v.record(v.st
 
 const NEW_VOLUME = v.object({ Name: v.nullish(v.string(), ''), Labels: NEW_NETWORK.entries.Labels });
 
-const networkOf = ({ Name, Labels }: Omit<DockerNetwork, 'Id'>): DockerNetwork & Record<string, unknown> => ({
-  Name,
-  Id: newId(),
-  Created: isoTime(systemClock.now()),
+const BRIDGE = {
   Scope: 'local',
   Driver: 'bridge',
   EnableIPv6: false,
@@ -35,6 +33,13 @@ const networkOf = ({ Name, Labels }: Omit<DockerNetwork, 'Id'>): DockerNetwork &
   ConfigOnly: false,
   Containers: {},
   Options: {},
+};
+
+const networkOf = ({ Name, Labels }: Omit<DockerNetwork, 'Id'>): DockerNetwork => ({
+  Name,
+  Id: newId(),
+  Created: isoTime(systemClock.now()),
+  ...BRIDGE,
   Labels,
 });
 

@@ -14,6 +14,7 @@ const CONFIGS = new Map([
   ['auto_create_topics_enabled', 'KAFKA_AUTO_CREATE_TOPICS_ENABLE'],
   ['default_topic_partitions', 'KAFKA_NUM_PARTITIONS'],
   ['default_topic_replications', 'KAFKA_DEFAULT_REPLICATION_FACTOR'],
+  ['kafka_batch_max_bytes', 'KAFKA_MESSAGE_MAX_BYTES'],
 ]);
 /** The flags with addresses, and their default ports. */
 const ADDRESSES = new Map([
