@@ -10,11 +10,12 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
-        with:
-          node-version: 26
-          package-manager-cache: false
+        with: { node-version: 26, package-manager-cache: false }
       - run: npm ci
-      - run: npx --no-install ottla run --topics orders --evidence ottla-evidence -- npm test
+      - run: npx --no-install ottla run --containers -- node --test container.test.mjs
+      - run: >
+          npx --no-install ottla run --compose docker-compose.yml --findings-baseline ottla-findings.json
+          --evidence ottla-evidence -- node --test compose.test.mjs
       - uses: actions/upload-artifact@v7
         if: failure()
         with: { name: ottla-evidence, path: ottla-evidence }

@@ -16,20 +16,12 @@ const sidebar = read('docs/README.md')
   .slice(1)
   .map((section) => ({
     text: section.split('\n')[0],
-    collapsed: true,
+    collapsed: !section.startsWith('Guides'),
     items: [...section.matchAll(/\[([^\]]+)\]\(([^)#]+\.md)\)/g)].map(([, text, path]) => ({
       text: text.replaceAll('`', '').replace(/^(?!ottla|etcd)./, (letter) => letter.toUpperCase()),
       link: urlOf(posix.join('docs', path)),
     })),
   }));
-
-/** In the repository, a language's name in bold stands above its code. Two or more such blocks in a row become tabs. */
-const LABELLED = /\*\*(JavaScript|Python|Java|Go)\*\*\n\n```(\w+)(\n[^]*?\n```\n\n?)/g;
-const withTabs = (text) =>
-  text.replace(
-    new RegExp(`(?:${LABELLED.source}){2,}`, 'g'),
-    (blocks) => `::: code-group\n\n${blocks.replace(LABELLED, '```$2 [$1]$3')}\n:::\n\n`,
-  );
 
 /** Files that are not pages, such as the examples, are shown in the repository if its address is known. */
 function withSourceLinks(text, page) {
@@ -89,7 +81,7 @@ export default defineConfig({
     config(markdown) {
       markdown.core.ruler.before('normalize', 'repository', (state) => {
         const page = state.env.realPath?.slice(root.length) ?? '';
-        state.src = withSourceLinks(withTabs(state.src), page).replace(/README\.md(?=[)#])/g, 'index.md');
+        state.src = withSourceLinks(state.src, page).replace(/README\.md(?=[)#])/g, 'index.md');
       });
       markdown.core.ruler.push('cells', labelCells);
       // Vue would evaluate `{{ }}` in code.
@@ -111,11 +103,9 @@ export default defineConfig({
   themeConfig: {
     logo: '/icon.svg',
     nav: [
+      { text: 'Guides', items: sidebar[0].items },
       { text: 'Install', link: '/docs/starting/install' },
-      { text: 'Tutorial', link: '/docs/starting/tutorial' },
-      { text: 'Testing', link: '/docs/testing/testing' },
       { text: 'Recipes', link: '/docs/testing/recipes' },
-      { text: 'Operating', link: '/docs/operating/cluster' },
       { text: 'All pages', link: '/docs/' },
     ],
     sidebar,
