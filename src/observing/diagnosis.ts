@@ -2,7 +2,7 @@
 import { systemClock } from '../base/index.ts';
 import type { Broker, NodeSettings } from '../broker/index.ts';
 import { ClientWatch, MemoryBudget, WATCH_BYTES, type ConnectionContext } from '../server/index.ts';
-import type { BrokerDiagnosis } from '../start/launch/index.ts';
+import type { BrokerDiagnosis } from '../launch/index.ts';
 import { apiKeyOf } from '../wire/index.ts';
 import { apis, ApiVersions, Produce } from '../wire/messages/index.ts';
 import { Observation } from './findings/observation.ts';
@@ -55,7 +55,7 @@ export function diagnosisOf(settings: NodeSettings): BrokerDiagnosis {
     interceptor(frame, connection, run) {
       const apiKey = apiKeyOf(frame);
       if (apiKey === Produce.request.apiKey && isRoutineWrite(frame, connection)) return run();
-      // ApiVersions tells the library of a client.
+      // ApiVersions has the name of a client's library.
       const isNeeded = observation.checks(apiKey) || apiKey === ApiVersions.request.apiKey;
       const exchange =
         isNeeded || isRemoved(frame, connection.removedVersion) ? Exchange.read(frame, connection) : undefined;

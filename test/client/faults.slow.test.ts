@@ -11,7 +11,7 @@ import {
   partitionsOf,
   Producer,
 } from '../../src/client/index.ts';
-import { groupLags } from '../../src/operations/admin/index.ts';
+import { groupLags } from '../../src/admin/index.ts';
 import { connectTcp } from '../../src/adapters/network/index.ts';
 import { startCluster, type TestBroker } from '../../src/test-kit/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
@@ -64,7 +64,8 @@ test('a failing partition does not delay the others, and a topic that is created
     partition: 1,
     error: 'NOT_LEADER_OR_FOLLOWER',
   });
-  const [producer, consumer] = [new Producer(stage.client), stage.consumer({ onUnavailable: () => {} })];
+  const producer = new Producer(stage.client);
+  const consumer = stage.consumer({ onUnavailable: () => {} });
   await producer.send(stage.numbered(3));
   expect(sortedValues(await take(consumer, 2))).toEqual([0, 2]);
   await producer.send(stage.numbered(3, 3));

@@ -21,7 +21,7 @@ import { parseEnv } from 'node:util';
 import { runInNewContext } from 'node:vm';
 import { describe, expect, test } from '@jest/globals';
 import { GIT_IGNORE, probePort } from '../../src/base/index.ts';
-import { allProjects, type Project } from '../../src/start/project/index.ts';
+import { allProjects, type Project } from '../../src/project/index.ts';
 import { attachBroker, startBroker } from '../../src/test-kit/index.ts';
 import { COMMAND, ottla, printed, SHELL } from '../support/command.ts';
 import { Clients, disconnectAll } from '../support/kafkajs-clients.ts';
@@ -127,7 +127,8 @@ describe('start --detach', () => {
   });
 
   test('that fails exits as in the foreground, names the project that has the port, and leaves nothing running', async () => {
-    const [first, second] = [new TestProject(), new TestProject({ 'kafka.yaml': 'topics: [a b]' })];
+    const first = new TestProject();
+    const second = new TestProject({ 'kafka.yaml': 'topics: [a b]' });
     await first.output(START);
     const port = (await first.status()).bootstrapServers.split(':')[1];
     expect(await second.output(`${START} --port ${port}`, 1)).toContain(`the project in ${first.folder} has it`);
@@ -196,7 +197,7 @@ describe('start --detach', () => {
     await until(async () => !(await stateOf(project).hasProcesses()));
   });
 
-  test('takes the variables of status --env for those of clients', async () => {
+  test('does not read the variables of status --env as broker configs', async () => {
     const project = new TestProject();
     await project.output(`${START} --secure`);
     const exports = await project.output('status --env');
@@ -275,7 +276,8 @@ test("a command fails if another cluster answers at an address of the project's"
   const project = new TestProject();
   await using other = await startBroker({ topics: ['orders'] });
   await project.output(START);
-  const [state, path] = [stateOf(project).read(), join(stateOf(project).state, 'record.json')];
+  const state = stateOf(project).read();
+  const path = join(stateOf(project).state, 'record.json');
   const service = { ...state?.service, bootstrapServers: other.bootstrapServers };
   writeFileSync(path, JSON.stringify({ ...state, service }));
   for (const line of ['topics delete orders --execute', 'users set eve'])
@@ -283,7 +285,7 @@ test("a command fails if another cluster answers at an address of the project's"
   expect(await other.records('orders')).toEqual([]);
 });
 
-test('the control API of a kept compose cluster deletes nothing, and explain finds it', async () => {
+test('the control API of a compose cluster with durable data deletes nothing, and explain finds that cluster', async () => {
   const project = new TestProject({ 'compose.yaml': composeFile(await freePort()), 'init.sh': INIT_SCRIPT });
   await project.output('start -d --compose compose.yaml --no-console');
   await write(project, 'tea');
@@ -306,8 +308,9 @@ test('the control API of a kept compose cluster deletes nothing, and explain fin
   await write(project, 'coffee');
 });
 
-test('the variables of status --env do not lead to the broker that has their port later', async () => {
-  const [first, second] = [new TestProject(), new TestProject()];
+test('commands with old variables of status --env do not use another broker that has taken the port', async () => {
+  const first = new TestProject();
+  const second = new TestProject();
   await first.output(START);
   const env = parseEnv(await first.output('status --env')) as Record<string, string>;
   await first.output('topics create orders', 0, { env });
@@ -372,7 +375,7 @@ test('logs has a tail, follows until the stop, and keeps the log small', async (
 });
 
 describe('stop', () => {
-  test('leaves a process alone that has got the id of a killed broker', async () => {
+  test('does not signal a process that has got the process id of a killed broker', async () => {
     const project = new TestProject();
     await project.output(START);
     process.kill((await project.status()).pid, 'SIGKILL');
@@ -405,7 +408,8 @@ describe('stop', () => {
   });
 
   test('--wipe leaves a folder that another project uses too', async () => {
-    const [owner, guest] = [new TestProject(), new TestProject()];
+    const owner = new TestProject();
+    const guest = new TestProject();
     for (const project of [owner, guest]) {
       await project.output([...START.split(' '), '--data-dir', owner.path('data')]);
       await project.output('stop');
@@ -415,7 +419,8 @@ describe('stop', () => {
 
   test('names a project whose folder is gone, and ignores a relative XDG_STATE_HOME', async () => {
     const project = new TestProject({ 'gone/a': '' });
-    const [cwd, env] = [project.path('gone'), { HOME: project.folder, XDG_STATE_HOME: 'state' }];
+    const cwd = project.path('gone');
+    const env = { HOME: project.folder, XDG_STATE_HOME: 'state' };
     await project.output(`${START} --memory`, 0, { cwd, env });
     rmSync(cwd, { recursive: true });
     expect(await project.output('status --all', 0, { env })).toContain(`running for ${cwd}\n`);
@@ -505,7 +510,7 @@ test("a topic of an init script gets the contents' records once, also after a fa
   }
 }, 120_000);
 
-test('run --compose uses the cluster of a start, refuses what that cannot do, and takes no stranger for it', async () => {
+test('run --compose uses the cluster of a running start, refuses flags that this cluster lacks, and does not mistake another broker for it', async () => {
   const port = await freePort();
   const project = new TestProject({ 'compose.yaml': composeFile(port), 'init.sh': INIT_SCRIPT });
   const run = (...flags: string[]): string[] => [

@@ -101,7 +101,8 @@ test.each(['start', 'clone', 'startCluster'])(
 );
 
 test('a restore of a cluster with sign-in starts only with sign-in', async () => {
-  const [store, data] = [newFolder(), newFolder()];
+  const store = newFolder();
+  const data = newFolder();
   const source = await start(store, { security: true, topics: [{ name: 'orders', config: TIERED }] });
   await append(source, 'orders', [0, 1]);
   await until(() => objectsOf(store, 'orders').length > 0);
@@ -145,12 +146,9 @@ const PORTS = {
 } as const;
 
 /** No setting opens these to another machine. */
-const LOOPBACK_PORTS = [
-  'security/authentication/certificates/token-issuer.ts',
-  'start/docker-api/hosted/redpanda-admin.ts',
-];
+const LOOPBACK_PORTS = ['security/authentication/certificates/token-issuer.ts', 'docker-api/hosted/redpanda-admin.ts'];
 
-test('the tables have every HTTP port', () => {
+test('the tables of this test list every HTTP port of the source', () => {
   const source = join(import.meta.dirname, '../../src');
   const files = readdirSync(source, { recursive: true, encoding: 'utf8' })
     .filter((name) => /(?<!\.test)\.ts$/.test(name))

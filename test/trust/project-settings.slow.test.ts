@@ -5,7 +5,7 @@ import { inspect } from 'node:util';
 import { expect, test } from '@jest/globals';
 import { Kafka, logLevel, type SASLOptions } from 'kafkajs';
 import { Secret } from '../../src/base/index.ts';
-import { withHiddenArguments, withHiddenSecrets } from '../../src/start/settings/index.ts';
+import { withHiddenArguments, withHiddenSecrets } from '../../src/settings/index.ts';
 import { TestProject } from '../support/project.ts';
 
 type Variables = Record<string, string>;
@@ -71,7 +71,7 @@ test.each([
   120_000,
 );
 
-test('the variables of another project allow a read with a note, no change, and are no settings of a broker', async () => {
+test('with the variables of another project, a command reads with a note and changes nothing, and a start ignores them', async () => {
   const first = projectWith({ secure: true }, { topics: ['orders'] });
   const second = projectWith({});
   await first.output('start -d');

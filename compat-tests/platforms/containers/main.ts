@@ -21,7 +21,7 @@ import { text } from 'node:stream/consumers';
 import { parseArgs } from 'node:util';
 import { packTar } from 'modern-tar';
 import { parse } from 'yaml';
-import { FIELDS } from '../../../src/start/docker-api/hosted/fields.ts';
+import { FIELDS } from '../../../src/docker-api/hosted/fields.ts';
 import { fc } from '../../../test/support/fast-check.ts';
 import { until } from '../../../test/support/until.ts';
 import { repository } from '../../support/brokers.ts';
@@ -128,7 +128,8 @@ async function openRun(flags: string[] = [], variables: NodeJS.ProcessEnv = {}) 
 async function openEngine(hasImage: boolean, more: object = {}) {
   const created: { Image: string; Env?: string[]; HostConfig?: { Binds: string[] } }[] = [];
   async function answer(incoming: IncomingMessage, response: ServerResponse): Promise<unknown> {
-    const [url = '', body] = [incoming.url, await text(incoming)];
+    const url = incoming.url ?? '';
+    const body = await text(incoming);
     if (url.endsWith('/containers/create'))
       return response.writeHead(201).end(`{"Id":"real${created.push(JSON.parse(body) as (typeof created)[number])}"}`);
     if (url.includes('/images/ottla')) return response.writeHead(hasImage ? 200 : 404).end('{}');
@@ -151,14 +152,16 @@ async function openEngine(hasImage: boolean, more: object = {}) {
 
 const KAFKA = { Image: 'apache/kafka:3.9.0', HostConfig: { PortBindings: { '9092/tcp': [] } } };
 const onNetwork = (Image: string, more: object = {}) => ({
-  ...{ Image, HostConfig: { NetworkMode: 'net' }, ...more },
+  Image,
+  HostConfig: { NetworkMode: 'net' },
+  ...more,
   NetworkingConfig: { EndpointsConfig: { net: { Aliases: [Image.includes('/kafka') ? 'kafka' : 'other'] } } },
 });
 
 const tar = (name: string, content: string): Promise<Uint8Array> =>
   packTar([{ header: { name, size: content.length }, body: content }]);
 
-/** Each has its exit code in a container beside a broker, a ZooKeeper and a registry. */
+/** Scripts with their expected exit codes, in a container beside a broker, a ZooKeeper and a registry. */
 const SCRIPTS: Readonly<Record<string, number>> = {
   'nc -z kafka 9092': 0,
   'nc -z kafka 9999': 1,

@@ -1,4 +1,4 @@
-/** A dialog states all that its change does, and takes what the page shows. */
+/** Checks that each dialog states all effects of its change, and accepts values in the form in which the page shows them. */
 import assert from 'node:assert/strict';
 import { allSucceeded, deleteTopics } from '../../../src/client/index.ts';
 import { bounds, CHANGED, commit, filled, send } from './change-tasks.ts';
@@ -120,10 +120,10 @@ export const DIALOG_TASKS: readonly Task[] = [
       await visitor.fill({ 'Reset to': { choose: 'The latest offset' } });
       await visitor.sees('skips 1,234');
       const cell = visitor.dialog.locator('td', { hasText: 'skips 1,234' });
-      const [box, isCut] = [
-        await cell.boundingBox(),
-        await cell.evaluate((td: { scrollWidth: number; clientWidth: number }) => td.scrollWidth > td.clientWidth),
-      ];
+      const box = await cell.boundingBox();
+      const isCut = await cell.evaluate(
+        (td: { scrollWidth: number; clientWidth: number }) => td.scrollWidth > td.clientWidth,
+      );
       assert.deepEqual([box !== null && box.x + box.width <= NARROW.width, isCut], [true, false]);
       await visitor.page.setViewportSize(WIDE);
     },

@@ -16,7 +16,9 @@ import {
   type TopicConfigName,
 } from '../../../src/config/index.ts';
 
-export const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
+export const MINUTE = 60_000;
+export const HOUR = 3_600_000;
+export const DAY = 86_400_000;
 
 export type Configs = Readonly<Record<string, string>>;
 
@@ -52,7 +54,7 @@ const VALUES: Readonly<Record<string, readonly (string | number | boolean)[]>> =
 /** Kafka 3 has these as previews, which are off. */
 const OF_PREVIEW = /^group\.(consumer|share)\./;
 
-/** A start has replicas for its brokers here, and no export of Kafka 3 can say otherwise. */
+/** A start sets these replication factors by its number of brokers, and an export of Kafka 3 cannot override them. */
 export const OF_SHARE_STATE = /^share\.coordinator\.state\.topic\./;
 
 const affectsClients = (definition: ConfigDefinition | undefined, release: string): boolean =>

@@ -2,10 +2,10 @@ import { spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { Command } from 'commander';
 import { silentLogger } from '../../base/index.ts';
-import { printError } from '../../start/process/index.ts';
-import type { StartFlags } from '../../start/settings/index.ts';
+import { printError } from '../../process/index.ts';
+import type { StartFlags } from '../../settings/index.ts';
 import { parseConfigs } from '../start/start-command.ts';
-import { projectFileOf, untilStopped, type Project, type ProjectRecord } from '../../start/project/index.ts';
+import { projectFileOf, untilStopped, type Project, type ProjectRecord } from '../../project/index.ts';
 import { onProject } from './action.ts';
 
 export const restartCommand = (): Command =>
@@ -65,7 +65,10 @@ async function restart(
   return result;
 }
 
-/** Only a broker can tell whether it takes the configs of a topic, or a schema. Resolves to an exit code. */
+/**
+ * Loads the contents into a test broker, because only a broker can tell whether it accepts a topic's configs or a schema. Resolves to an exit
+ * code.
+ */
 async function tryContents(folder: string): Promise<number> {
   const file = projectFileOf(folder);
   try {

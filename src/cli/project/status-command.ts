@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander';
 import { isoTime, systemClock } from '../../base/index.ts';
-import { durationText } from '../../operations/admin/index.ts';
+import { durationText } from '../../admin/index.ts';
 import {
   allProjects,
   healthOf,
@@ -9,9 +9,9 @@ import {
   type Project,
   type ProjectRecord,
   type ProjectService,
-} from '../../start/project/index.ts';
+} from '../../project/index.ts';
 import { NOT_RUNNING, onProject, say } from './action.ts';
-import { shellExports } from '../../start/clients/index.ts';
+import { shellExports } from '../../client-settings/index.ts';
 
 interface StatusOptions {
   readonly json?: boolean;
@@ -57,7 +57,7 @@ async function exportsOf(service: ProjectService, folder: string, user: string |
   );
 }
 
-/** Has no secret. */
+/** The result has no secret. */
 async function statusOf({ folder, pid, startedMs, isDetached, isReady, dataFolders, ...record }: ProjectRecord) {
   const service = isReady ? record.service : undefined;
   const { bootstrapServers, registryUrl, proxyUrl, consoleUrl, controlUrl, secureFolder } = service ?? {};
@@ -71,8 +71,16 @@ async function statusOf({ folder, pid, startedMs, isDetached, isReady, dataFolde
     isDetached,
     startedAt: isoTime(startedMs),
     uptimeMs: Math.max(0, Math.round(systemClock.now() - startedMs)),
-    ...{ bootstrapServers, registryUrl, proxyUrl, consoleUrl, controlUrl, secureFolder },
-    ...{ silentBrokers, silentServices, missingFiles, fullFolders },
+    bootstrapServers,
+    registryUrl,
+    proxyUrl,
+    consoleUrl,
+    controlUrl,
+    secureFolder,
+    silentBrokers,
+    silentServices,
+    missingFiles,
+    fullFolders,
     dockerHost: service?.containerVariables?.['DOCKER_HOST'],
     dataFolders: isReady ? dataFolders : undefined,
   };

@@ -34,8 +34,8 @@ import {
   transactionStateLog,
 } from '../../wire/messages/index.ts';
 import { COMPRESSION_TYPES, prepareCompression } from '../../wire/records/index.ts';
-import { consoleLogger } from '../../start/process/index.ts';
-import { dataFoldersIn } from '../../start/settings/index.ts';
+import { consoleLogger } from '../../process/index.ts';
+import { dataFoldersIn } from '../../settings/index.ts';
 
 /** Exit codes, as in docs/operating/configuration.md. */
 const EXIT = { failed: 1, damaged: 3 } as const;
@@ -200,7 +200,8 @@ function json(value: unknown): string {
 
 async function verify(folders: string[]): Promise<void> {
   await prepareAll();
-  let [found, unexplained] = [0, 0];
+  let found = 0;
+  let unexplained = 0;
   for (const path of folders.flatMap((each) =>
     [UNFINISHED_CLONE, UNFINISHED_RESTORE].map((name) => join(each, name)),
   )) {

@@ -10,7 +10,7 @@ import {
   type ClientEnvironment,
 } from '../../client/index.ts';
 import type { Properties } from '../../config/index.ts';
-import { DEFAULT_BROKER, ownCluster, projectClients, projectOfVariables } from '../../start/project/index.ts';
+import { DEFAULT_BROKER, ownCluster, projectClients, projectOfVariables } from '../../project/index.ts';
 import { assignment, duration, repeated, type Assignment } from './arguments.ts';
 import { profileNamed, readProfiles } from './profile-file.ts';
 import {
@@ -19,8 +19,8 @@ import {
   readStoredClients,
   signInOfUser,
   type StoredClients,
-} from '../../start/clients/index.ts';
-import { DEFAULT_SECURE_FOLDER } from '../../start/settings/index.ts';
+} from '../../client-settings/index.ts';
+import { DEFAULT_SECURE_FOLDER } from '../../settings/index.ts';
 import { isLoopback } from '../../base/index.ts';
 
 export interface ConnectionOptions {
@@ -61,11 +61,11 @@ export interface Connection {
   readonly currentProfile?: string | undefined;
   /** For the user, if the project's broker decides which cluster this is. */
   readonly note?: string | undefined;
-  /** That of the project's broker. */
+  /** The cluster id of the project's broker. */
   readonly clusterId?: string | undefined;
   /** Whether neither the user nor a project has chosen the cluster. */
   readonly isDefault?: boolean;
-  /** Replace those of the terminal, because the access keys of IAM are no client properties. */
+  /** These variables replace those of the terminal, because the access keys of IAM are not client properties. */
   readonly variables?: NodeJS.ProcessEnv | undefined;
   /** Whether environment variables have chosen the cluster. */
   readonly isFromVariables?: boolean;

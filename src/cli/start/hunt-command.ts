@@ -1,11 +1,11 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { holdProcess, messageOf, milliseconds, shellWord } from '../../base/index.ts';
 import type { HuntFlags } from '../../hunt/index.ts';
-import { projectFileOf } from '../../start/project/index.ts';
+import { projectFileOf } from '../../project/index.ts';
 import { parsePort } from './console-options.ts';
 import { parseConfigs, projectFileOption } from './start-command.ts';
 import { parseSeed, parseTimes } from './turbulence-options.ts';
-import { typedConfigValue } from '../../start/settings/index.ts';
+import { typedConfigValue } from '../../settings/index.ts';
 
 const SHELL_FLAGS = ['app', 'results', 'reset', 'kill'] as const;
 const DEFAULT_WAIT_MS = 20_000;
@@ -91,7 +91,7 @@ export function huntCommand(): Command {
         return command.error(`error: --${name}: ${messageOf(error)}`);
       }
     };
-    // PGHOST and PGPORT both name the same one.
+    // PGHOST and PGPORT both name the same dependency.
     const named = parsed('dependency', (text) => dependencyOf(text, process.env));
     const dependencies = [...new Map(named.map((each) => [each.name, each])).values()];
     const chosen = flags.only && { scenarioIds: parsed('only', (text) => text.split(',').flatMap(idsNamed)).flat() };

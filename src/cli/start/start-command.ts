@@ -7,17 +7,10 @@ import {
   type ClusterFlagName,
   type FlagKind,
   type StartFlags,
-} from '../../start/settings/index.ts';
-import {
-  launch,
-  MAX_CONTROLLERS,
-  readStart,
-  serveRequests,
-  type Start,
-  type TestKit,
-} from '../../start/launch/index.ts';
-import { PROJECT_FILE } from '../../start/project/index.ts';
-import { exitWith, isUserError, LOG_FORMATS } from '../../start/process/index.ts';
+} from '../../settings/index.ts';
+import { launch, MAX_CONTROLLERS, readStart, serveRequests, type TestKit } from '../../launch/index.ts';
+import { PROJECT_FILE } from '../../project/index.ts';
+import { exitOnUserError, LOG_FORMATS } from '../../process/index.ts';
 import { loadContents, readContents, warnOfDifferences } from '../../operations/contents/index.ts';
 import { isAxis, refuseRepeatedFlags } from '../session/repeated-flags.ts';
 import { consoleOptions, parsePort } from './console-options.ts';
@@ -27,7 +20,7 @@ import { proxyOptions } from './proxy-options.ts';
 import { topicsOption } from './topics-option.ts';
 import { faultsOption, turbulenceOption } from './turbulence-options.ts';
 import { unknownVariables } from './unknown-variables.ts';
-import { forgetClientVariables } from '../../start/clients/index.ts';
+import { forgetClientVariables } from '../../client-settings/index.ts';
 
 /** Imported on first use, because most starts need none of them. */
 export const testKit: TestKit = {
@@ -51,7 +44,8 @@ const PARSERS: Readonly<Partial<Record<FlagKind, (text: string, before: never) =
 
 function option(name: ClusterFlagName): Option {
   const { syntax, kind, description } = CLUSTER_FLAGS[name];
-  const [made, parse] = [new Option(syntax, description), PARSERS[kind]];
+  const made = new Option(syntax, description);
+  const parse = PARSERS[kind];
   return parse === undefined ? made : made.argParser<unknown>(parse as (text: string) => unknown);
 }
 
@@ -175,8 +169,8 @@ export function startCommand(): Command {
       if (process.argv.length > 4) command.error('error: --on-request takes no other flags: each request has its own');
       return serveRequests({ readFlags, testKit, warnings: unknownVariables(process.env) });
     }
-    const start = await startOf(command, 'start');
-    // A compose file may refer to them, and its brokers do not read them.
+    const start = await readStart(flagsOf(command), 'start', readContents).catch(exitOnUserError);
+    // A compose file may refer to these variables, and its brokers do not read them.
     if (start.options.mode !== 'compose') forgetClientVariables(process.env);
     return launch({ ...start, warnings: [...unknownVariables(process.env), ...start.warnings] }, testKit);
   });
@@ -195,9 +189,9 @@ function readFlags(flags: readonly string[]): StartFlags | undefined {
 }
 
 /** Ends the command if its flags contradict each other. */
-function flagsOf(command: Command): StartFlags {
+export function flagsOf(command: Command): StartFlags {
   const flags = command.opts<StartFlags>();
-  // Their variables may be meant for another command.
+  // Only flags count here, because the variables of these options may be meant for another command.
   const [ofConsole, ofProxy] = ['--console-', '--proxy-'].map((prefix) =>
     command.options.find(
       (each) => each.long?.startsWith(prefix) && command.getOptionValueSource(each.attributeName()) === 'cli',
@@ -218,15 +212,6 @@ function flagsOf(command: Command): StartFlags {
   );
   return { ...flags, givenFlags, ...(control && { control }) };
 }
-
-/** Ends the command if its flags or files cannot be used. */
-export const startOf = (command: Command, caller: 'start' | 'run'): Promise<Start> =>
-  readStart(flagsOf(command), caller, readContents, command.getOptionValue('projectFile') !== false).catch(
-    (error: unknown) => {
-      if (!isUserError(error)) throw error;
-      return exitWith(error);
-    },
-  );
 
 /** `npm start --port 9192` passes on only the number, and Apache Kafka's scripts take the properties file without a flag. */
 function refusalOf(argument: string, isDetached: boolean): string {

@@ -46,7 +46,8 @@ test('each dependency has a run of its own', () => {
 });
 
 const FRAMED = Buffer.of(0, 0, 0, 0, 1, 2);
-const [LOOKUP, REGISTRATION] = ['GET /schemas/ids/1 HTTP/1.1', 'POST /subjects/bills-value/versions HTTP/1.1'];
+const LOOKUP = 'GET /schemas/ids/1 HTTP/1.1';
+const REGISTRATION = 'POST /subjects/bills-value/versions HTTP/1.1';
 const ASSOCIATIONS = 'GET /associations/resources/-/orders HTTP/1.1';
 const LATEST = 'GET /subjects/bills-value/versions/latest HTTP/1.1';
 const NEW_SCHEMA = { topic: 'orders', newSchema: 3 };
@@ -72,7 +73,7 @@ test('a connection breaks before and after each request that two records cause',
   );
 });
 
-test.each([1, 2, 3, 4, 5])('the request that fails alone is the first of a batch, in round %i', (round) => {
+test.each([1, 2, 3, 4, 5])('in round %i, the single failing request is the first of a batch', (round) => {
   const deliveries = Array.from(
     { length: 10 },
     (_, at) => ({ atMs: 100 * at, from: 2 * at, to: 2 * at + 2 }) as FetchedRange,

@@ -3,7 +3,7 @@ import { nextTurn, systemClock } from '../../base/index.ts';
 import { exactJson, Serde, withoutOutdatedIds, type Encoder } from '../../schemas/serde/index.ts';
 import type { RecordToAppend } from './appending.ts';
 import type { ClusterAccess } from './target.ts';
-import type { RecordProperties, RecordSchema, RecordToProduce } from './api/index.ts';
+import type { RecordProperties, RecordSchema, RecordToProduce } from '../../contents-format/index.ts';
 import { check, closedObject, whole } from '../../input/index.ts';
 import {
   contentOf,
@@ -53,7 +53,8 @@ export async function encodeRecords(
       encoded.push(encodeRecord(record, now, { key, value }));
     }
   } catch (cause) {
-    const [reason, place] = [(cause as Error).message, encoded.length + 1];
+    const reason = (cause as Error).message;
+    const place = encoded.length + 1;
     throw new Error(nameOf ? `${nameOf(place)}: ${reason}` : `${reason} (record ${place} for ${topic})`, { cause });
   }
   return encoded;

@@ -89,7 +89,7 @@ function byDefinition(type: SchemaType, fs: Files, places: readonly string[], de
         return { path, text, defined: (isOther ? undefined : outlineOf(type, text)?.defined) ?? [] };
       },
     ));
-  // A file that is about a type comes before one that has a copy of it. A name without a namespace may also mean a type without one.
+  // A file that defines a type at its top comes before one that has a copy of the type. A name without a namespace may also mean a type without one.
   return (full) => {
     for (const name of [full, full.replace(/.*\./, '')])
       for (const [at, place] of places.entries()) {
@@ -151,7 +151,8 @@ export async function readSchemaSet(
   const paths = new Map<string, string>();
 
   function read(name: string, path: string, given: string, importers: readonly string[], isLocal = false): SchemaFile {
-    const [imports, missing] = [new Set<SchemaFile>(), [] as string[]];
+    const imports = new Set<SchemaFile>();
+    const missing = [] as string[];
     let text = given;
     const chain = [...importers, resolve(cwd, path)];
     const { needed = [], optional = [] } = outlineOf(type, text) ?? {};

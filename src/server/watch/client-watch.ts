@@ -1,6 +1,6 @@
 import type { GroupEvent } from '../../groups/index.ts';
 import { principalText } from '../../metadata/index.ts';
-import type { ClientFacts, ClientIdentity, Write } from '../../operations/admin/index.ts';
+import type { ClientFacts, ClientIdentity, Write } from '../../admin/index.ts';
 import { ErrorCode, type Input } from '../../wire/index.ts';
 import type { DeleteGroups, FetchRequest, ProduceRequest } from '../../wire/messages/index.ts';
 import type { AnsweredApi, ConnectionContext } from '../connections/connection-context.ts';
@@ -35,8 +35,8 @@ interface OpenConnection {
 export type RefusalListener = (cause: Note, api: string, context: RequestContext) => void;
 
 /**
- * Notes what each client writes and reads, and what it is refused. It uses the messages that the pipeline has decoded, and keeps no
- * closed connection. A test broker keeps its watch over a restart.
+ * Records the writes, reads and refused requests of each client. It uses the messages that the pipeline has decoded, and keeps no closed
+ * connection. A test broker keeps its watch over a restart.
  */
 export class ClientWatch {
   /** Set at each start of the broker. */

@@ -1,5 +1,5 @@
 import type { Topic } from '../../metadata/index.ts';
-import type { OpenTransaction, Read } from '../../operations/admin/index.ts';
+import type { OpenTransaction, Read } from '../../admin/index.ts';
 import { isInMemory, type Input } from '../../wire/index.ts';
 import type { Fetch, FetchRequest, ListOffsetsRequest } from '../../wire/messages/index.ts';
 import { batchesOf } from '../../wire/records/index.ts';
@@ -8,7 +8,7 @@ import type { MemoryBudget, RecentMap } from './memory-budget.ts';
 import { topicOf, type Owned, type WatchedBroker } from './watched-broker.ts';
 
 const LATEST = -1;
-/** A consumer waits for each transaction. Only a longer wait is worth telling, ms. */
+/** A consumer waits for each transaction, so only a longer wait is reported, ms. */
 const HELD_MS = 2_000;
 const PARTITION_BYTES = 100;
 

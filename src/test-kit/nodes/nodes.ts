@@ -2,7 +2,7 @@ import { assert, holdProcess, Sequence, systemClock } from '../../base/index.ts'
 import type { Broker, NodeSettings } from '../../broker/index.ts';
 import { inProcessTransport, type Client, type Producer } from '../../client/index.ts';
 import { formatUrl } from '../../adapters/http/index.ts';
-import { TEST_CONTROLLER } from '../../start/launch/index.ts';
+import { TEST_CONTROLLER } from '../../launch/index.ts';
 import { THIS_BROKER, type MetadataImage, type Topic } from '../../metadata/index.ts';
 import { MemoryStore } from '../../adapters/object-store/index.ts';
 import type { HighestIds } from '../../schemas/registry/index.ts';
@@ -207,12 +207,10 @@ export class Nodes implements ClusterAccess {
 
   /** Throws if the state is that of other nodes. */
   checkFits({ disks }: SavedNodes): void {
-    const [saved, own] = [
-      [...disks.keys()].join(', '),
-      this.#all()
-        .map(({ nodeId }) => nodeId)
-        .join(', '),
-    ];
+    const saved = [...disks.keys()].join(', ');
+    const own = this.#all()
+      .map(({ nodeId }) => nodeId)
+      .join(', ');
     if (saved !== own)
       throw new Error(`the snapshot has the nodes ${saved}, and cannot be restored on the nodes ${own}`);
   }

@@ -1,5 +1,5 @@
 /** Decodes stored records, and converts them to the form that tests get. */
-import { originOf } from '../../operations/admin/index.ts';
+import { originOf } from '../../admin/index.ts';
 import { isUtf8 } from 'node:buffer';
 import { forEachInSlices, systemClock } from '../../base/index.ts';
 import { SCHEMAS_TOPIC } from '../../schemas/registry/index.ts';
@@ -46,7 +46,8 @@ function decoder(target: ClusterAccess): (record: StoredRecord) => Promise<ReadR
   return async (record) => {
     const decoded: ReadRecord['decoded'] = {};
     for (const side of ['key', 'value'] as const) {
-      const [bytes, subject] = [record[side], `${originOf(record)?.topic ?? record.topic}-${side}`];
+      const bytes = record[side];
+      const subject = `${originOf(record)?.topic ?? record.topic}-${side}`;
       try {
         const content =
           bytes === null ? undefined : await serde.decode(bytes, schemaHeaderOf(record.headers, side), subject);

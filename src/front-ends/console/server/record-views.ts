@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { isReadable } from '../../../base/index.ts';
-import { originOf, reasonOf } from '../../../operations/admin/index.ts';
+import { originOf, reasonOf } from '../../../admin/index.ts';
 import { hexOf, integerIn, type Column } from '../../../schemas/readable-records/index.ts';
 import { decodedJson, type Decoded } from '../../../schemas/serde/index.ts';
 import type { Content, Format, Preview, RecordDetail, RecordRow } from '../api.ts';
@@ -74,7 +74,8 @@ function partOf(record: ViewedRecord, part: 'key' | 'value'): Content | null {
 export function rowOf(record: ViewedRecord, stableEnd: number, columns: readonly Column[] = []): RecordRow {
   const { partition, offset, timestampMs, key, value, decodedKey, decodedValue, isAborted, stored = record } = record;
   const fields = columns.map(({ cell }) => cell(record)).map((text) => (text === null ? null : startOf(text)));
-  const [origin, reason] = [originOf(record), reasonOf(record)];
+  const origin = originOf(record);
+  const reason = reasonOf(record);
   return {
     partition,
     offset,

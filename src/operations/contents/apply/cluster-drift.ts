@@ -2,8 +2,8 @@
 import { allSucceeded, describeCluster, describeTopics } from '../../../client/index.ts';
 import { definitionOf, isSecretConfig, splitList } from '../../../config/index.ts';
 import { propertiesOf } from '../../../input/index.ts';
-import { clusterOf, releaseText } from '../../../start/settings/index.ts';
-import type { Contents } from '../../target/index.ts';
+import { clusterOf, releaseText } from '../../../settings/index.ts';
+import type { Contents } from '../../../contents-format/index.ts';
 import {
   canonical,
   IS_OF_REPLICAS,
@@ -30,7 +30,8 @@ export async function driftOf(
   all: readonly Contents[],
 ): Promise<{ readonly drift: Difference[]; readonly uncompared: string[] }> {
   const file = clusterOf(all);
-  const [drift, uncompared] = [[] as Difference[], [] as string[]];
+  const drift = [] as Difference[];
+  const uncompared = [] as string[];
   if ((file.as ?? file.brokers ?? file.secure ?? file.signIn ?? file.acls ?? file.config) === undefined)
     return { drift, uncompared };
   const { client } = source;

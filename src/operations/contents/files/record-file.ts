@@ -10,14 +10,12 @@ import {
   type FileItem,
   type PartSchema,
 } from '../../../schemas/readable-records/index.ts';
+import type { RecordFile, RecordSchema, RecordToProduce } from '../../../contents-format/index.ts';
 import {
   encodeRecords,
   registryOf,
   schemaChoice,
-  type RecordFile,
-  type RecordSchema,
   type RecordToAppend,
-  type RecordToProduce,
   type ClusterAccess,
 } from '../../target/index.ts';
 import { readFile } from '../../../input/index.ts';
@@ -84,7 +82,9 @@ async function* readRecordFile(
   };
   const ids = idCheckOf(target, topic);
   let line: number | undefined;
-  let [count, malformed, firstMalformed] = [0, 0, 0];
+  let count = 0;
+  let malformed = 0;
+  let firstMalformed = 0;
   let stray: string[] = [];
   try {
     const parts = { key: await partOf(keySchema, 'key'), value: await partOf(schema, 'value') };

@@ -1,8 +1,8 @@
 /** Joins contents to one plan of what a cluster should have. A start, the test kit and `ottla apply` all work from it. */
-import { aclWarnings } from '../../admin/index.ts';
+import { aclWarnings } from '../../../admin/index.ts';
 import { quotaWarnings, type NewTopic, type Quota } from '../../../client/index.ts';
 import { aclKey, type Acl } from '../../../metadata/index.ts';
-import type { Contents, DeclaredTopic, OffsetsToCommit } from '../../target/index.ts';
+import type { Contents, DeclaredTopic, OffsetsToCommit } from '../../../contents-format/index.ts';
 import { aclsOf } from './acls.ts';
 import { entityOf, entityText, limitsOf } from './quotas.ts';
 import { subjectsOf, type Subject } from './schemas.ts';
@@ -39,7 +39,8 @@ export function wantedBy(all: readonly Contents[]): Wanted {
   for (const given of all.flatMap(({ topics = [], records = {} }) => [...topics, ...Object.keys(records)])) {
     const { name, partitions, replicationFactor, config }: Exclude<DeclaredTopic, string> =
       typeof given === 'string' ? { name: given } : given;
-    const [what, earlier] = [`the topic ${name}`, topics.get(name)];
+    const what = `the topic ${name}`;
+    const earlier = topics.get(name);
     if (replicationFactor === 0) throw new Error(`the replicationFactor of ${what} must be at least 1`);
     topics.set(name, {
       ...joined(what, earlier, { name, partitions: stated(partitions), replicationFactor: stated(replicationFactor) }),

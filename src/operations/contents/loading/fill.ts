@@ -13,20 +13,19 @@ import {
   type NewTopic,
   type PartitionOffset,
 } from '../../../client/index.ts';
-import type { ContentsTarget, InitialContents } from '../../../start/settings/index.ts';
+import type { ContentsTarget, InitialContents } from '../../../settings/index.ts';
 import type { Acl } from '../../../metadata/index.ts';
 import { isPlainObject, type Part } from '../../../schemas/serde/index.ts';
 import { unfinishedContentsWarning } from '../../../storage/index.ts';
 import { expiryCheckOf } from '../../../schemas/readable-records/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
+import type { Contents, OffsetsToCommit } from '../../../contents-format/index.ts';
 import {
   appendRecords,
   createMissingTopics,
   offsetsOfGroup,
   refuseUnencoded,
   unencodedParts,
-  type Contents,
-  type OffsetsToCommit,
   type RecordToAppend,
   type ClusterAccess,
 } from '../../target/index.ts';
@@ -81,7 +80,7 @@ export async function fill(
   }
 }
 
-/** Whether these contents have all that a killed start had begun. */
+/** Whether these contents include everything that a killed start had begun to load. */
 const completes = (all: readonly Contents[], wanted: Wanted, { topics, subjects }: LoadMark): boolean =>
   all.some((each) => Object.values(each).some((part) => part !== undefined)) &&
   [...topics].every((topic) => all.some(({ records = {} }) => Object.hasOwn(records, topic))) &&

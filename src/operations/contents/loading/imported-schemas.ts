@@ -1,13 +1,8 @@
 /** Records and references name a schema by its numbers, so the schemas of an export keep theirs. */
 import { messageOf } from '../../../base/index.ts';
 import { idPath, isPlainObject, RegistryRequestError, subjectPath } from '../../../schemas/serde/index.ts';
-import {
-  registryOf,
-  type ClusterAccess,
-  type Contents,
-  type RecordToProduce,
-  type SchemaToRegister,
-} from '../../target/index.ts';
+import type { Contents, RecordToProduce, SchemaToRegister } from '../../../contents-format/index.ts';
+import { registryOf, type ClusterAccess } from '../../target/index.ts';
 import { subjectsOf, unlessMissing, type Undo } from '../files/schemas.ts';
 import { readVersions } from '../../clone/index.ts';
 
@@ -69,7 +64,8 @@ export async function importVersions(
   const numbered = entries.filter(({ id, version }) => (id ?? version) !== undefined);
   if (numbered.length === 0) return false;
   const registry = registryOf(target);
-  const [path, mode] = [subjectPath(subject), `/mode/${encodeURIComponent(subject)}`];
+  const path = subjectPath(subject);
+  const mode = `/mode/${encodeURIComponent(subject)}`;
   await registry.request('PUT', `${mode}?force=true`, { mode: 'IMPORT' });
   try {
     for (const entry of numbered) {

@@ -11,7 +11,7 @@ import { LaterPasses } from './later-passes.ts';
 import { recordsChanged } from './record-events.ts';
 import { offsetsIn } from './record-list.ts';
 
-/** As in the server. */
+/** The same limit as in the server. */
 const MAX_FILE_MIB = 64;
 
 export const openExport = (query: RecordQuery): void => openDialog('Export records', <Export query={query} />);
@@ -46,7 +46,8 @@ function Export({ query }: { readonly query: RecordQuery }): JSX.Element {
     const parts: Blob[] = [];
     const gaps = new Set<string>();
     const notes = new Set<string>();
-    let [count, total] = [0, 0];
+    let count = 0;
+    let total = 0;
     const later = new LaterPasses();
     let pass: readonly Range[] | undefined;
     let incarnation: string | undefined;
@@ -106,7 +107,7 @@ interface Progress {
   readonly count?: number;
 }
 
-/** A step that has begun is awaited also after `signal`, because its records count. */
+/** A step that has begun is awaited also after `signal` aborts, because its records are written and must be counted. */
 async function send(
   topic: string,
   { data, text }: Values,

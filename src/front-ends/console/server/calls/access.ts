@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { systemRandom } from '../../../../base/index.ts';
-import { aclWarnings } from '../../../../operations/admin/index.ts';
+import { aclWarnings } from '../../../../admin/index.ts';
 import {
   allSucceeded,
   alterQuotas,
@@ -71,7 +71,9 @@ export const accessCalls: Handlers<
 
   acls: async ({ client }) =>
     (await describeAcls(client).catch(withAdvice)).map(({ principal, host, resourceName, ...acl }) => ({
-      ...{ principal, host, resourceName },
+      principal,
+      host,
+      resourceName,
       resourceType: nameOf(AclResource, acl.resourceType),
       pattern: nameOf(AclPattern, acl.patternType),
       operation: nameOf(AclOperation, acl.operation),

@@ -1,8 +1,8 @@
-/** What only Ottla's own brokers tell. They do not check rights for it, so a request of Kafka does that first. */
+/** Facts that only Ottla's own brokers report. The brokers do not check rights for them, so a Kafka request checks the rights first. */
 import { systemClock } from '../../../../base/index.ts';
 import type { BrokerActivity } from '../../../../broker/index.ts';
 import { clusterRights, describeCluster } from '../../../../client/index.ts';
-import { clientReports, factLines } from '../../../../operations/admin/index.ts';
+import { clientReports, factLines } from '../../../../admin/index.ts';
 import type { Handlers } from '../call.ts';
 import { readGroup } from '../group-kinds.ts';
 import { Refusal } from '../refusal.ts';
@@ -50,7 +50,7 @@ export const activityCalls: Handlers<'rebalances' | 'clients' | 'clientsGap'> = 
         refusals: [last],
       } = client;
       const lastError = last === undefined ? null : { name: last.error, atMs: last.lastMs };
-      // They name any topic and group. Who may change the ACLs can see those anyway.
+      // These facts can name any topic and group. A user who may change the ACLs can see those anyway.
       const facts = may('Alter') ? factLines(client, systemClock.now()) : null;
       return { clientId, software, principal, address, connections, lastApi, lastMs, lastError, facts };
     });

@@ -14,7 +14,7 @@ import {
   type DeletionPreview,
   type ResetPreview,
   type ResetStrategy,
-} from '../../../../operations/admin/index.ts';
+} from '../../../../admin/index.ts';
 import { partitionsOf, type Client, type TopicPartition } from '../../../../client/index.ts';
 import type { PlanCalls } from '../../api.ts';
 import type { Handlers } from '../call.ts';
@@ -90,7 +90,8 @@ export const planCalls: Handlers<keyof PlanCalls | 'confirm'> = {
 
   planDeleteSubject: (session, input) =>
     session.plans.plan(async () => {
-      const [registry, subject] = [await session.registry(), input.subject];
+      const registry = await session.registry();
+      const subject = input.subject;
       const versions = await registry.request<number[]>('GET', `${pathOf(subject)}/versions`);
       const effects = [`This deletes ${counted(versions.length, 'version')}. Records with their ids stay readable.`];
       return {

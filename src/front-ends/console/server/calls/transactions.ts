@@ -1,5 +1,5 @@
 import { allTransactions, byPartition } from '../../../../client/index.ts';
-import { blocksOf } from '../../../../operations/admin/index.ts';
+import { blocksOf } from '../../../../admin/index.ts';
 import type { Handlers } from '../call.ts';
 import { failureOf } from '../refusal.ts';
 import { groupsIn } from '../sample.ts';
@@ -18,7 +18,11 @@ export const transactionCalls: Handlers<'transactions' | 'transactionsGap'> = {
     return open.map((transaction) => {
       const { transactionalId: id, state, producerId, producerEpoch: epoch, timeoutMs, startTimeMs } = transaction;
       return {
-        ...{ id, state, producerId, epoch, timeoutMs },
+        id,
+        state,
+        producerId,
+        epoch,
+        timeoutMs,
         startMs: startTimeMs < 0 ? null : startTimeMs,
         blocks: blocksIn(transaction).map(({ sequence: _, ...each }) => ({
           ...each,
