@@ -12,7 +12,6 @@ import { checkBackups } from './backup.ts';
 import { checkEtcdClient } from './etcd-checks.ts';
 import { makeBridge } from './network.ts';
 import { withManagedEtcd, withOperatorsEtcd } from './operator.ts';
-import { threeNodesOfManual } from './manual.ts';
 import { Stage } from './stage.ts';
 import { playYear, toolsOfYear } from './year.ts';
 
@@ -26,14 +25,6 @@ const managed =
 const YEAR = 'an ordinary year';
 const SHORT: Readonly<Record<string, Part>> = {
   'the client': checkEtcdClient,
-  async 'the manual'(tally, scratch) {
-    for (const protocol of ['PLAINTEXT', 'SASL_SSL'] as const)
-      await tally.check(
-        `the three nodes of cluster.md survive a node, with ${protocol}`,
-        () => threeNodesOfManual(scratch, protocol),
-        180_000,
-      );
-  },
   'some accidents': managed(someAccidents),
 };
 const LONG: Readonly<Record<string, Part>> = {

@@ -10,14 +10,13 @@ import { repository } from '../../support/brokers.ts';
 import { run } from '../../support/installed.ts';
 import { Tally } from '../../support/tally.ts';
 
-const NAMED_BLOCK = /^```\w+\n((?:\/\/|#) ([\w.-]+\.(?:mjs|yaml))\n.*?)^```/gms;
+const NAMED_BLOCK = /^```\w+\n((?:\/\/|#) ([\w.-]+\.mjs)\n.*?)^```/gms;
 /** The files of the examples that each page shows in full. */
 const EXAMPLES = {
-  'testing/recipes.md': ['pytest/test_kitchen.py', 'junit5/src/test/java/shop/KitchenTest.java', 'go/kitchen_test.go'],
   'testing/testing.md': ['vitest/vitest.config.ts', 'vitest/orders.test.ts'],
   'testing/python.md': ['pytest/test_orders.py'],
   'testing/go.md': ['go/orders_test.go'],
-  'testing/ci.md': ['github-actions.yml'],
+  'guides/existing-suite.md': ['github-actions.yml'],
   'testing/java.md': ['spring-switch/src/test/java/shop/WaitingTest.java', 'junit5/src/test/java/shop/OrdersTest.java'],
 };
 /** The suite of a project in CI, which reads the address of its broker from a variable. */
@@ -38,12 +37,8 @@ function commandOf(page: string, name: string): string[] {
   return [process.execPath, join(repository, 'dist/cli/main.js'), 'run', '--', 'sh', '-c', script];
 }
 
-async function runJobs(): Promise<void> {
-  const [command = assert.fail('no job'), ofGitLab] =
-    read('testing/ci.md').match(/(?<=- (run: )?)npx --no-install ottla run .*/g) ?? [];
-  assert.equal(ofGitLab, command);
-  for (const name of ['go', 'python', 'maven'])
-    assert.ok(read('testing/ci.md').includes(read(`examples/github-actions-${name}.yml`)), name);
+async function runJob(): Promise<void> {
+  const [command] = /npx --no-install ottla run .*/.exec(read('testing/ci.md')) ?? assert.fail('no job');
   writeFileSync(join(home, 'suite.cjs'), SUITE);
   writeFileSync(join(home, 'package.json'), JSON.stringify({ scripts: { test: 'node suite.cjs' } }));
   const exitCode = (flags: string): Promise<string> =>
@@ -72,7 +67,7 @@ try {
       const outdated = examples.filter((example) => !read(page).includes(`\n${read(`examples/${example}`)}\`\`\``));
       assert.deepEqual(outdated, []);
     });
-  await tally.check('the first jobs of ci.md only report a finding, and fail for it with a flag', runJobs);
+  await tally.check('the job of ci.md only reports a finding, and fails for it with a flag', runJob);
 } finally {
   rmSync(home, { recursive: true, force: true });
 }

@@ -33,7 +33,7 @@ async function fill(topic: string, ...configs: string[]): Promise<void> {
   for (const number of [1, 2, 3]) await withKcat(broker, `-P -t ${topic} -k key`, `${topic} ${number}\n`);
 }
 
-await tally.check("the tutorial's commands write and read records", async () => {
+await tally.check('the commands write and read records', async () => {
   await windows.run(broker, 'topics create orders --partitions 3');
   await windows.run(broker, 'produce orders --key-separator :', 'ada:coffee\r\ngrace:tea\r\nada:cake\r\n');
   assert.equal(await windows.run(broker, 'consume orders --key ada'), 'coffee\ncake\n');
@@ -66,7 +66,7 @@ await tally.check('`ottla run` finds a .cmd program, and passes on arguments and
 });
 
 if (isLong) {
-  await tally.check("the tutorial's group and schema work", async () => {
+  await tally.check('a group and a schema work', async () => {
     await windows.run(broker, 'consume orders --group kitchen --max 2');
     assert.match(await windows.run(broker, 'groups'), /kitchen +classic +Empty +0 +1/);
     assert.match(
