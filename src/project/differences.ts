@@ -11,8 +11,8 @@ export function differences(running: Inputs, asked: Inputs, names = Object.keys(
     const now = asked[name];
     if (before === now) return [];
     const shown = (value = ''): string => (value === '' || value.startsWith(DIGEST) ? name : `${name} ${value}`);
-    if (before === undefined) return `  it runs without ${shown(now)}`;
-    if (now === undefined) return `  it runs with ${shown(before)}, which this call does not have`;
-    return before.startsWith(DIGEST) ? `  ${name} has changed` : `  it runs with ${shown(before)}, not ${now}`;
+    if (before === undefined) return `  ${shown(now)} was added after the broker started`;
+    if (now === undefined) return `  ${shown(before)} was used to start the broker, and is missing now`;
+    return before.startsWith(DIGEST) ? `  ${name} has changed` : `  ${name} has changed from ${before} to ${now}`;
   });
 }

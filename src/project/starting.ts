@@ -96,10 +96,10 @@ async function answerSecondCall({ service, pid, dataFolders }: ProjectRecord, as
     printError(new Error([`the broker of this project runs already, but ${state}:`, ...lines, advice].join('\n')));
     process.exit(1);
   };
-  refuseWith('differs', differences(service?.inputs ?? {}, asked));
+  refuseWith('with other settings', differences(service?.inputs ?? {}, asked));
   const problems = service === undefined ? [] : problemsIn(await holdProcess(healthOf(service, dataFolders)));
   refuseWith(
-    'does not work',
+    'it does not work',
     problems.map((line) => `  ${line}`),
   );
   const text = `Ottla runs already, in process ${pid}\n${service?.readyMessage ?? `Ottla is ready on ${service?.bootstrapServers}\n`}`;

@@ -60,7 +60,7 @@ export async function runningCompose({ options, contents }: Start): Promise<Proj
   );
   if (changed.length > 0) {
     // With other variables, the file may publish other ports.
-    say(`This run starts its own brokers, because ${cluster} differs:`, ...changed);
+    say(`This run starts its own brokers, because ${cluster} has other settings:`, ...changed);
     return undefined;
   }
   if (refused.length > 0)

@@ -61,13 +61,13 @@ export const CLUSTER_FLAGS: Readonly<Record<ClusterFlagName, ClusterFlag>> = {
   images: flag(
     '--images <name=image>',
     'images',
-    'with --containers or --compose: a known image that this one counts as, or docker to leave it to Docker; may be repeated (docs/testing/containers.md)',
+    'with --containers or --compose: treat the image NAME as this Kafka image, such as acme/broker=apache/kafka; NAME=docker leaves it to Docker; may be repeated (docs/testing/containers.md)',
   ),
   as: flag('--as <release>', 'release', 'offer clients the APIs and versions of an older Apache Kafka, such as 2.8'),
   strict: flag(
     '--strict',
     'boolean',
-    'also copy the delays and errors of Apache Kafka that Ottla avoids by default (docs/reference/differences.md)',
+    'give clients the delays and errors of Apache Kafka that Ottla avoids by default (docs/reference/differences.md)',
   ),
   secure: flag(
     '--secure [folder]',
@@ -77,13 +77,13 @@ export const CLUSTER_FLAGS: Readonly<Record<ClusterFlagName, ClusterFlag>> = {
   signIn: flag(
     '--sign-in <way>',
     'way',
-    'how clients sign in; --secure is the way with a password (docs/testing/sign-in.md)',
+    'require this kind of authentication from clients; --secure is short for TLS and a password (docs/testing/sign-in.md)',
   ),
-  acls: flag('--acls', 'boolean', 'with a sign-in: users other than admin may do only what ACLs allow'),
+  acls: flag('--acls', 'boolean', 'with --secure or --sign-in: users other than admin may do only what ACLs allow'),
   user: flag(
     '--user <name>',
     'name',
-    'with a sign-in: the settings for clients are for this user instead of admin (docs/starting/team-rules.md)',
+    'with --secure or --sign-in: give clients the credentials of this user instead of admin (docs/guides/rules-and-upgrade.md)',
   ),
   config: flag('-c, --config <name=value...>', 'configs', 'any broker config of Apache Kafka; may be repeated'),
   remoteStorage: place(

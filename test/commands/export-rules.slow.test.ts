@@ -76,11 +76,11 @@ test('apply shows a broker config that differs from the file or its default, and
   expect(code).toBe(4);
   expect(out.split('\n')).toEqual(
     expect.arrayContaining([
-      '~ cluster: the release is 4.2, and 4.3 by the file',
-      '~ cluster: the number of brokers is 1, and 3 by the file',
-      '~ cluster: the sign-in is none, and a password by the file',
-      '~ cluster: message.max.bytes is 5000, and 6000 by the file',
-      '~ cluster: num.partitions is 2, and 1 by the file',
+      '~ cluster: the release is 4.2, but the file says 4.3',
+      '~ cluster: the number of brokers is 1, but the file says 3',
+      '~ cluster: the sign-in is none, but the file says a password',
+      '~ cluster: message.max.bytes is 5000, but the file says 6000',
+      '~ cluster: num.partitions is 2, but the file says 1',
     ]),
   );
   writeFileSync(file, JSON.stringify({ cluster: { config: { 'num.partitions': 2, 'super.users': 'User:a' } } }));

@@ -18,7 +18,6 @@ import {
 import { createServer } from 'node:net';
 import { join, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
-import { runInNewContext } from 'node:vm';
 import { describe, expect, test } from '@jest/globals';
 import { GIT_IGNORE, probePort } from '../../src/base/index.ts';
 import { allProjects, type Project } from '../../src/project/index.ts';
@@ -116,8 +115,8 @@ describe('start --detach', () => {
     });
     expect(output.split('\n').slice(1, -2).sort()).toEqual([
       'ottla:   --config ssl.key.password has changed',
-      'ottla:   it runs with --as 3.9, not 3.8',
-      'ottla:   it runs without the variable KAFKA_NUM_PARTITIONS',
+      'ottla:   --as has changed from 3.9 to 3.8',
+      'ottla:   the variable KAFKA_NUM_PARTITIONS was added after the broker started',
       'ottla:   orders.txt has changed',
     ]);
     expect(output).toContain('For other flags, run `ottla stop`');
@@ -210,13 +209,11 @@ describe('start --detach', () => {
   });
 });
 
-test('the printed variables and commands keep a path with a space and an apostrophe', async () => {
+test('the printed variables keep a path with a space and an apostrophe', async () => {
   const project = new TestProject();
   const keys = project.path("bob's keys");
-  const output = await project.output([...START.split(' '), '--secure', keys]);
+  await project.output([...START.split(' '), '--secure', keys]);
   const inShell = (script: string): string => execFileSync(SHELL, ['-c', script]).toString();
-  expect(inShell(`printf '%s;' ${/kcat -F (.*)/.exec(output)?.[1]}`)).toBe(`${keys}/librdkafka.conf;-L;`);
-  expect(runInNewContext(/require\((.*)\)\)/.exec(output)?.[1] ?? '')).toBe(`${keys}/kafkajs.cjs`);
   const exports = await project.output('status --env');
   expect(parseEnv(exports)['KAFKA_SSL_CA_LOCATION']).toBe(join(keys, 'ca.pem'));
   expect(inShell(`${exports}\nprintf %s "$KAFKA_SSL_CA_LOCATION"`)).toBe(join(keys, 'ca.pem'));

@@ -24,7 +24,9 @@ test('reach the schema registry with TLS and a password', async () => {
   secure.write();
   const config = { ...Object.fromEntries(secure.properties), listeners: 'SASL_SSL://127.0.0.1:0' };
   const { bootstrapServers, schemaRegistryUrl } = await broker({ config, schemaRegistry: true });
-  expect(secure.describe(bootstrapServers, schemaRegistryUrl)).toContain(`-u admin ${schemaRegistryUrl}/subjects`);
+  expect(secure.describe(bootstrapServers, schemaRegistryUrl)).toContain(
+    `The settings for user admin are in ${folder}`,
+  );
   const load = createRequire(import.meta.url);
   const { kafkajs, confluent } = load(join(folder, 'schema-registry.cjs')) as RegistrySettings;
   const { userInfo } = confluent.basicAuthCredentials;

@@ -27,7 +27,7 @@ interface ChangeOptions extends ResourceOptions {
 
 const EXECUTE = [
   '--execute',
-  'needed if the change deletes records; otherwise it is only shown, with the exit code 3',
+  'allow a change that deletes records; without this flag, such a change is only shown, and the exit code is 3',
 ] as const;
 
 export function configsCommand(define: Define): Command {

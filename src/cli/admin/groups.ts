@@ -43,7 +43,7 @@ export function groupsCommand(define: Define): Command {
     .description('show the members, the lag of each partition, and why the group lags')
     .option(
       '--watch <duration>',
-      'time for the trend and for stuck members (default: 10s if a group with members is behind, but 0s with --json)',
+      'how long to watch for trends of the lag and for stuck members (default: 10s if a group with members is behind, but 0s with --json)',
       duration,
     );
   define(groups.command('reset <group>'), reset)

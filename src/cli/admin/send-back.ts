@@ -35,8 +35,8 @@ export function addSendBack(topics: Command, define: Define): void {
       'only the records at these offsets',
       listOf(wholeNumber(0, Number.MAX_SAFE_INTEGER)),
     )
-    .option('--to <topic>', 'for the records whose headers name no topic')
-    .option('--again', 'include those that were, or may have been, sent back before')
+    .option('--to <topic>', 'the destination of records whose headers name no topic')
+    .option('--again', 'also send the records that may have been sent back before')
     .option('--execute', 'send them');
 }
 

@@ -26,12 +26,14 @@ export function addSkip(groups: Command, define: Define): void {
     .description('preview or move a group without members past a record that it fails on')
     .option('-t, --topic <topic>', 'needed if several topics have unread records')
     .option('-p, --partition <number>', 'needed if several partitions have unread records', wholeNumber(0))
-    .option('-o, --offset <number>', 'of the record that fails (default: the first unread one)', anyOffset)
-    .option('--first <offset>', 'where the group began, if it has no commit in the partition', anyOffset)
+    .option('-o, --offset <number>', 'the offset of the record that fails (default: the first unread one)', anyOffset)
+    .option(
+      '--first <offset>',
+      'the offset at which the group began to read, if it has no commit in the partition',
+      anyOffset,
+    )
     .addOption(
-      new Option('--copy-to <topic>', 'first gets a copy of the skipped records (default: TOPIC.DLT)').conflicts(
-        'copy',
-      ),
+      new Option('--copy-to <topic>', 'copy the skipped records to this topic (default: TOPIC.DLT)').conflicts('copy'),
     )
     .option('--no-copy', 'make no copy')
     .option('--execute', 'copy the records, and commit the offset');

@@ -35,7 +35,7 @@ import { emptyListNote } from './empty-list.ts';
 import { deleteCounted, deleteMatching, previewsLoss, topicPattern } from './topic-deletion.ts';
 import { addSendBack } from './send-back.ts';
 
-const NEEDED = 'needed if records would be deleted; otherwise they are only counted, with the exit code 3';
+const NEEDED = 'delete the records; without this flag, the command only counts them and exits with 3';
 
 export function topicsCommand(define: Define): Command {
   const topics = new Command('topics').description('list, describe, create, empty, move and delete topics');
@@ -64,7 +64,7 @@ export function topicsCommand(define: Define): Command {
   define(topics.command('delete [topic...]'), remove)
     .description('delete topics with their records')
     .option('--if-exists', 'skip missing topics')
-    .option('--match <regex>', 'instead of names: preview all topics whose whole name matches', topicPattern)
+    .option('--match <regex>', 'select the topics whose whole name matches, instead of naming them', topicPattern)
     .option('--execute', `${NEEDED}; always needed with --match`);
   addSendBack(topics, define);
   addReplicaCommands(topics, define);

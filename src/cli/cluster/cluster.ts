@@ -26,9 +26,9 @@ export function clusterCommand(define: Define): Command {
   const cluster = new Command('cluster').description('show the health of the brokers, balance or drain them');
   define(defaultCommand(cluster, 'health'), health)
     .description('show the brokers and the partitions with problems; exit with 1 if there is a problem')
-    .option('--wait', 'wait until there is none, at most for --timeout');
+    .option('--wait', 'wait until the cluster is healthy, at most for --timeout');
   define(cluster.command('damage'), damage).description(
-    'show the damaged partitions, with the choices and what each loses; exit with 1 if there is one',
+    'show the damaged partitions, the possible repairs, and which records each repair loses; exit with 1 if there is damage',
   );
   define(cluster.command('accept-loss'), acceptLoss)
     .description("on a broker's machine, accept its lost records so that health checks pass, after a preview")
@@ -47,10 +47,13 @@ export function clusterCommand(define: Define): Command {
     .description(
       'for partitions that wait for a stopped broker, elect the running replica with the longest log, after a preview',
     )
-    .option('--execute', 'elect them, and give up the records that only that broker has');
+    .option('--execute', 'elect the leaders, and give up the records that only the stopped broker has');
   define(cluster.command('resend'), resend)
     .description('produce the records that a stray folder has and its partition lacks, after a preview')
-    .argument('<folder>', "a stray folder, or a copy of a replica's folder with its name")
+    .argument(
+      '<folder>',
+      "a folder whose name ends in -stray, or a backup of a partition's folder under its original name",
+    )
     .option('--uncertain', 'also send records of unfinished transactions, and those before the start of the log')
     .option('--execute', 'send them, with new offsets');
   define(cluster.command('reassignments'), reassignments)

@@ -12,7 +12,7 @@ export function addReplicaCommands(topics: Command, define: Define): void {
       .requiredOption('-p, --partition <number>', 'the partition', wholeNumber(0))
       .requiredOption(
         '--to <ids>',
-        'all its replicas afterwards; the first becomes the leader',
+        'the brokers that will have its replicas; the first becomes the leader',
         listOf(wholeNumber(0)),
       ),
   );

@@ -22,7 +22,7 @@ const MARKS = { change: '+', impossible: '!', kept: ' ', drift: '~' } as const;
 
 export function applyCommand(terminal: Terminal): Command {
   const command = new Command('apply')
-    .description('preview or create the topics, configs, schemas, users, ACLs and quotas of a file; delete nothing')
+    .description('preview or create the topics, configs, schemas, users, ACLs and quotas of a file; it deletes nothing')
     .argument('<file...>', 'contents in JSON or YAML (docs/testing/contents.md)')
     .option('--execute', 'make the changes; otherwise only show them, and exit with 3 if there are any')
     .option('--reset-passwords', 'also set the passwords of existing users to those of the file');

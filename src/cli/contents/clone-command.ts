@@ -28,14 +28,17 @@ export function cloneCommand(terminal: Terminal): Command {
     ),
     new Option('--no-records', 'only topics, configs, schemas, groups, ACLs and quotas'),
     new Option('--keep-records', 'turn retention and compaction off, so that nothing expires'),
-    new Option('--skip-denied', 'go on without what the user may not read'),
+    new Option('--skip-denied', 'skip the topics, groups and configs that the user may not read'),
   ];
   const command = new Command('clone')
     .description('copy any Kafka cluster into the folder of a new one, with the same offsets (docs/operating/clone.md)')
-    .option('-d, --data-dir <folder>', `an empty folder, or that of an earlier run (default ${DEFAULT_DATA_DIR})`)
+    .option('-d, --data-dir <folder>', `an empty folder, or the folder of an earlier run (default ${DEFAULT_DATA_DIR})`)
     .option('--brokers <count>', 'make the folder for `ottla start --brokers`', parseBrokerCount)
     .addOption(
-      new Option('--voters <ids>', 'make a folder for each of these nodes with both roles, such as 1,2,3')
+      new Option(
+        '--voters <ids>',
+        'make a folder for each of these node ids, such as 1,2,3; each node will be a broker and a controller',
+      )
         .argParser(parseVoters)
         .conflicts('brokers'),
     )
@@ -46,7 +49,9 @@ export function cloneCommand(terminal: Terminal): Command {
       ),
     )
     .addOption(
-      new Option('--verify-all', 'the same, and also read the records that were verified before').conflicts('execute'),
+      new Option('--verify-all', 'like --verify, but also read the records that were verified before').conflicts(
+        'execute',
+      ),
     )
     .option('--throttle <bytes>', 'bytes per second to read at most', wholeNumber(1024, Number.MAX_SAFE_INTEGER));
   for (const option of part) command.addOption(option.helpGroup('What is copied:'));

@@ -13,7 +13,7 @@ export function exportCommand(terminal: Terminal): Command {
     .description('write the rules, topics, schemas, ACLs and quotas as a contents file, without passwords')
     .argument(
       '[file]',
-      'a .yaml or .json file, which is created or updated; by default, YAML is printed (docs/starting/local-cluster.md)',
+      'a .yaml or .json file, which is created or updated; by default, YAML is printed (docs/starting/team-rules.md)',
     )
     .option('--records <count>', 'also write this many of the last records of each topic', wholeNumber(0, MAX_RECORDS))
     .option('--no-cluster', 'leave out the release, the sign-in and the broker configs (docs/starting/team-rules.md)');

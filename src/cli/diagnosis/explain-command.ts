@@ -48,7 +48,7 @@ interface Answer {
 /** `ottla explain`: asks the project's detached broker, or a control API. */
 export function explainCommand(): Command {
   const clients = new Command('clients')
-    .description('show what each client writes and reads, what it was refused, and what it waits for')
+    .description('show what each client writes and reads, which requests were refused, and why it is waiting')
     .argument('[name]', 'show only the clients whose id, topic or group contains this text')
     .option('--json', 'print all clients as JSON')
     .action((name: string | undefined, _, command: Command) => print(command, { operation: 'explain' }, name));
@@ -73,7 +73,7 @@ export function explainCommand(): Command {
         .addOption(
           new Option(
             '--control <address>',
-            "the address given to `ottla start --control` (default: that of the project's broker)",
+            "the address given to `ottla start --control` (default: the project's broker)",
           )
             .env('OTTLA_CONTROL_URL')
             .argParser((text) => controlAddress(text.trim().replace(/^http:\/\/|\/$/g, ''))),

@@ -13,7 +13,7 @@ export const onProject = <Options>(
   deletesData?: (options: Options) => boolean,
 ): Command =>
   command
-    .argument('[folder]', 'a project as `ottla status --all` lists it (default: that of the working directory)')
+    .argument('[folder]', 'a project as `ottla status --all` lists it (default: the project of the working directory)')
     .action(async (folder: string | undefined, options: Options) => {
       // As after `| head`.
       process.stdout.on('error', () => process.exit());

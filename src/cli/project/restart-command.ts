@@ -10,7 +10,7 @@ import { onProject } from './action.ts';
 
 export const restartCommand = (): Command =>
   onProject(new Command('restart'), restart)
-    .description("start the project's broker again in the background, with its files as they are now; the data stays")
+    .description("restart the project's broker in the background, to apply changed files; the data stays")
     .option('-c, --config <name=value>', 'a broker config for this start only; may be repeated', parseConfigs);
 
 const ANEW = 'run `ottla stop`, and then `ottla start -d` with its flags';

@@ -22,12 +22,15 @@ interface StatusOptions {
 
 export const statusCommand = (): Command =>
   onProject(new Command('status'), status)
-    .description("show the project's broker; the exit code is 0 only if it works (docs/starting/local-cluster.md)")
+    .description("show the project's broker; the exit code is 0 only if it works (docs/starting/project.md)")
     .option('--json', 'print JSON')
     .addOption(
       new Option('--env', 'print the variables of `ottla run`, for eval or a .env file').conflicts(['json', 'all']),
     )
-    .option('--user <name>', 'with --env: the credentials of this user, whose password is generated if it has none')
+    .option(
+      '--user <name>',
+      'with --env: print the credentials of this user; a user without a password gets a generated password',
+    )
     .option('--all', 'show the brokers of all your projects');
 
 async function status(project: Project | undefined, { json, env, all, user }: StatusOptions): Promise<number> {

@@ -8,7 +8,10 @@ import { NOT_RUNNING, onProject, say } from './action.ts';
 export const stopCommand = (): Command =>
   onProject(new Command('stop'), stop, ({ wipe }) => wipe === true)
     .description("stop the project's broker, and return when its ports are free")
-    .option('--wipe', 'also delete its data, so that the next start begins with the contents and init scripts');
+    .option(
+      '--wipe',
+      'also delete the data, so that the next start loads the contents and runs the init scripts again',
+    );
 
 async function stop(project: Project | undefined, { wipe = false }: { readonly wipe?: boolean }): Promise<number> {
   const record = await project?.running();

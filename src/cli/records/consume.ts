@@ -59,7 +59,10 @@ export function consumeCommand(define: Define): Command {
       asFlag(parseFilter),
     )
     .addOption(
-      new Option('--key-partition [hash]', 'read only the partition to which producers with this hash send the key')
+      new Option(
+        '--key-partition [hash]',
+        'read only the partition of --key, as this hash function of producers chooses it',
+      )
         .choices(KEY_HASHES)
         .preset(KEY_HASHES[0])
         .conflicts(['partition', 'group']),
@@ -72,7 +75,13 @@ export function consumeCommand(define: Define): Command {
         .argParser(unescaped)
         .conflicts(['json', 'long']),
     )
-    .addOption(new Option('--csv', 'print CSV with place, time, key and value').conflicts(['json', 'long', 'format']))
+    .addOption(
+      new Option('--csv', 'print CSV with topic, partition, offset, time, key and value').conflicts([
+        'json',
+        'long',
+        'format',
+      ]),
+    )
     .addOption(
       new Option(
         '--columns <fields>',

@@ -42,7 +42,7 @@ export function produceCommand(define: Define): Command {
     )
     .addOption(new Option('--null <text>', 'a key or value with this text is null').conflicts(NOT_LINES))
     .option('-H, --header <name=value>', 'a header of all records; can be repeated', repeated(assignment))
-    .option('-p, --partition <number>', 'default: that of the key', wholeNumber(0))
+    .option('-p, --partition <number>', 'the partition of all records (default: chosen by the key)', wholeNumber(0))
     .addOption(new Option('--repartition', 'ignore "partition" in the records of --json').conflicts('partition'))
     .option('-z, --compression <type>', COMPRESSION_TYPES.join(', '), oneOf(COMPRESSION_TYPES))
     .option(
@@ -52,10 +52,7 @@ export function produceCommand(define: Define): Command {
     .option('--key-schema [subject]', 'likewise for keys (default TOPIC-key)')
     .option('--value-message <name>', 'the Protobuf message (default: the first)')
     .option('--key-message <name>', 'likewise for keys')
-    .option(
-      '--without-schema',
-      'send keys and values as they are, without the schema of the topic or with an unknown schema id',
-    )
+    .option('--without-schema', 'do not check that keys and values use the schema of the topic')
     .option('--allow-expired', 'send records whose timestamps are beyond the retention of the topic');
   for (const option of schemaFileOptions('encode'))
     command.addOption(option.conflicts(option.attributeName().replace('File', '')));

@@ -20,7 +20,7 @@ export const importOptions = (): Option[] =>
   ].map((option) => option.argParser(repeated(String)));
 
 export const schemaFileOptions = (verb: 'encode' | 'decode'): Option[] => [
-  new Option('--value-schema-file <file>', `${verb} values without a registry's schema id, by an .avsc or .proto file`),
+  new Option('--value-schema-file <file>', `${verb} values with this .avsc or .proto file, without a registry`),
   new Option('--key-schema-file <file>', 'likewise for keys'),
 ];
 

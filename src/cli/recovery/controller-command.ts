@@ -8,7 +8,7 @@ export function controllerCommand(): Command {
   return new Command('controller').description('recover the folder of a stopped controller').addCommand(
     new Command('rebuild')
       .description("rebuild a lost or outdated controller folder from the brokers' copies of the metadata")
-      .argument('<folder>', 'the data folder of the controller, or that of a cluster of --brokers')
+      .argument('<folder>', 'the data folder of the controller, or of a cluster that was started with --brokers')
       .option(
         '--from <folder...>',
         'for each broker and each other voter, a folder with its meta.properties and __cluster_metadata-0',

@@ -13,7 +13,7 @@ export function restoreCommand(): Command {
     .option('--properties <file>', 'a server.properties file with the configs of the remote storage')
     .option('-c, --config <name=value...>', 'a config of the remote storage; may be repeated', parseConfigs)
     .option('--read-only', 'only read the remote storage; the original cluster remains its owner')
-    .option('--keep-records', 'give tiered topics no limit of retention, so that no restored record expires')
+    .option('--keep-records', 'turn off the retention of tiered topics, so that no restored record expires')
     .option('--allow-expired', 'restore although the new cluster will delete records that are beyond their retention')
     .option('--snapshot <name>', 'restore an earlier snapshot, without later uploads; the preview lists the names')
     .option('--execute', 'write the folder; otherwise only show what it would contain')

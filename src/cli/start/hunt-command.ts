@@ -18,15 +18,21 @@ export function huntCommand(): Command {
     .option('--app <command line>', 'the service, which the hunt starts, kills and replaces')
     .option(
       '--input <topic=file...>',
-      'records to send to the service, one in each line; or a contents file without topic=',
+      'records for the service, one in each line, as in orders=orders.jsonl; or the name of a contents file',
     )
-    .option('--results <command line>', 'prints the results outside Kafka, one in each line, such as a query with psql')
-    .option('--reset <command line>', 'empties those results before each run')
+    .option(
+      '--results <command line>',
+      'a command that prints the results of the service, one in each line, such as a query with psql',
+    )
+    .option('--reset <command line>', 'a command that deletes the results before each run')
     .option(
       '--dependency <variable...>',
-      'a server to take away: a variable with its address, two as in PGHOST:PGPORT, or a port for the relay, as in 5433=localhost:5432',
+      'cause outages of the server whose address is in this variable, such as DATABASE_URL or PGHOST:PGPORT; for an address in a file, 5433=localhost:5432 relays port 5433 to the server',
     )
-    .option('--kill <command line>', 'kills a service that SIGKILL to --app does not reach, such as docker kill')
+    .option(
+      '--kill <command line>',
+      'a command that kills the service if SIGKILL does not reach it, such as docker kill',
+    )
     .option('-p, --port <port>', 'port of the first broker; two more follow it (default any free ones)', parsePort)
     .option('--schema-registry-port <port>', 'port for the schema registry (default any free one)', parsePort)
     .addOption(
@@ -35,10 +41,7 @@ export function huntCommand(): Command {
         .default(DEFAULT_WAIT_MS, '20s'),
     )
     .addOption(
-      new Option(
-        '--time <duration>',
-        'the time for the hunt, of which the search gets two thirds; without it, no kind of fault is repeated after 100 s',
-      )
+      new Option('--time <duration>', 'the time limit of the hunt; the search for a failure uses two thirds of it')
         .argParser(parseDuration)
         .default(milliseconds('5m'), '5m'),
     )

@@ -5,7 +5,7 @@ import { axisProblem, valueOfAxis, type Matrix, type StartFlags } from '../../se
 export const matrixOptions = (): Option[] => [
   new Option(
     '--matrix <axis=values>',
-    'run once for each combination of values of as, brokers, sign-in or a broker config, such as as=2.8,4.4; may be repeated (docs/testing/compatibility.md)',
+    'run once for each value, as in as=2.8,4.4; the axis is as, brokers, sign-in or a broker config; repeat the flag to combine axes (docs/testing/compatibility.md)',
   ).argParser(parseAxis),
   new Option('--no-matrix', 'run once, although a contents file has a matrix'),
   new Option('--junit <file>', 'with a matrix: write the result of each cell as JUnit XML'),
@@ -15,7 +15,7 @@ export const matrixOptions = (): Option[] => [
   ),
   new Option(
     '--coverage <file>',
-    'write as JSON which APIs, versions and errors the clients have met, and which errors never',
+    'write a JSON report of the APIs and versions that clients have used, and of the errors that no test has provoked',
   ),
 ];
 

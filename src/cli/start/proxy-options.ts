@@ -31,7 +31,7 @@ export function proxyOptions(
       .argParser(parseOrigins),
     new Option(
       `--${prefix}advertised-url <url>`,
-      "the URL of this HTTP proxy in a consumer's base_uri (default that of the request)",
+      "the URL of this HTTP proxy in a consumer's base_uri (default the URL of the request)",
     )
       .env('OTTLA_PROXY_ADVERTISED_URL')
       .argParser(parseAdvertisedUrl),

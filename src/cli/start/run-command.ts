@@ -14,18 +14,19 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
   '--host': 'address to listen on (default localhost)',
   '--data-dir': 'folder for all data, which then stays (default in memory)',
   '--brokers': 'run a cluster of this many brokers',
-  '--controllers': 'with --brokers: this many controllers, of which one leads (default 1)',
+  '--controllers': 'with --brokers: run this many controllers, of which one is active (default 1)',
   '--metrics-port': 'port for /metrics and /health over HTTP, 0 for any free one (default none)',
   '--schema-registry-port': 'port for the schema registry (default any free one)',
   '--console-port': 'port for the web console (default none)',
   '--secure':
     'require TLS and a password; write the keys and settings for clients to this folder (default a temporary one)',
-  '--no-audit-log': 'do not log changes and failed sign-ins; by default, the levels info and debug log them',
+  '--no-audit-log':
+    'turn off the audit log of changes and failed sign-ins, which is written at the levels info and debug',
   '--log-format': 'format of log messages',
   '--control': 'host:port for the control API (default a free port of this machine)',
   '--turbulence':
     'lose responses, move leaders and rebalance groups; the seed is a number, by default a random one (docs/testing/turbulence.md)',
-  '--faults': 'a JSON list of fault rules, such as turbulence prints',
+  '--faults': 'a file with a JSON list of fault rules, as --turbulence prints them',
 };
 
 export function runCommand(): Command {
@@ -39,7 +40,7 @@ export function runCommand(): Command {
   );
   for (const option of options) command.addOption(adapted(option));
   command
-    .option('--no-client-variables', 'set no variables with the addresses of the broker for the command')
+    .option('--no-client-variables', 'do not give the command variables such as KAFKA_BOOTSTRAP_SERVERS')
     .option(
       '--fail-on-findings',
       'exit with 3 if the command succeeds, but its clients have findings (docs/testing/findings.md)',
@@ -51,7 +52,7 @@ export function runCommand(): Command {
     .option('--update-baseline', 'with --findings-baseline: add the findings of this run to the file, or create it')
     .option(
       '--evidence <folder>',
-      'write the log, the last requests, the findings and the groups there (docs/testing/ci.md)',
+      'save the log, the last requests, the findings and the groups in this folder (docs/testing/run.md)',
     )
 
     .addOption(repeatOption());

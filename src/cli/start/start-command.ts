@@ -68,7 +68,7 @@ export function startCommand(): Command {
     .addOption(option('brokers'))
     .option(
       '--controllers <count>',
-      'with --brokers, --control and --memory: this many controllers, of which one leads (default 1)',
+      'with --brokers, --control and --memory: run this many controllers, of which one is active (default 1)',
       parseControllerCount,
     )
     .addOption(option('memory'))
@@ -77,7 +77,7 @@ export function startCommand(): Command {
     .addOption(option('compose'))
     .option(
       '--with-services',
-      'with --compose: Docker Compose starts the services that do not need Kafka, until the end',
+      'with --compose: let Docker Compose run the services that do not need Kafka, such as a database',
     )
     .option('--build', 'with --with-services: Docker Compose builds their images first')
     .option('--containers', 'run the Kafka containers of Testcontainers as Ottla (docs/testing/containers.md)')
@@ -159,7 +159,10 @@ export function startCommand(): Command {
         'format of log messages (default text in a terminal and with --detach, json elsewhere)',
       ).choices(LOG_FORMATS),
     )
-    .option('--no-audit-log', 'do not log changes and failed sign-ins; by default, every log level logs them')
+    .option(
+      '--no-audit-log',
+      'turn off the audit log of changes and failed sign-ins, which is written at every log level',
+    )
     .allowExcessArguments();
   // Scripts such as that of `npm start` put a user's addresses and folders behind their own.
   return refuseRepeatedFlags(command, command.options.filter(isAxis)).action(async () => {

@@ -11,7 +11,7 @@ export const turbulenceOption = (): Option =>
     .preset('random');
 
 export const faultsOption = (): Option =>
-  new Option('--faults <file>', 'with --control: a JSON list of fault rules, such as turbulence prints');
+  new Option('--faults <file>', 'with --control: a file with a JSON list of fault rules, as --turbulence prints them');
 
 export const repeatOption = (): Option =>
   new Option(

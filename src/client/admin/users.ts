@@ -129,7 +129,7 @@ export async function otherPasswordWarnings(
   }
   if ((await mayAcceptPlain(client).catch(asValue)) !== false)
     warnings.push(
-      `If the configs of the brokers have a PLAIN password for ${user}, as for the admin of --secure, it still works.`,
+      `This changes only SCRAM. If the broker configs also have a PLAIN password for ${user}, that password still works.`,
     );
   return warnings;
 }

@@ -81,7 +81,7 @@ export function readRemoteStorage(given: Properties): {
   const settings = { location, ...segmentOptions(configs) };
   const place = { s3: 'S3', folder: 'a folder', memory: 'memory' }[location.kind];
   const ignored = [...configs.ignore(WITHOUT_EFFECT), ...unusedMetadataOptions(given)];
-  configs.refuseUnread(`is not supported for remote storage in ${place}: remove it (docs/operating/remote-storage.md)`);
+  configs.refuseUnread(`is not supported for remote storage in ${place}: remove it (docs/reference/remote-storage.md)`);
   return configs.problems.length > 0
     ? { ...none, problems: configs.problems }
     : { ...none, settings, notes: ignored.length === 0 ? [] : [`these configs have no effect: ${ignored.join(', ')}`] };

@@ -6,7 +6,6 @@ import {
   readFileIfThere,
   Secret,
   SharedFolder,
-  shellWord,
   systemClock,
   systemRandom,
   writeNamedFile,
@@ -199,23 +198,12 @@ export async function readSecureFolder(
       const isAdmin = signIn.username === SUPER_USER;
       const hasTls = signIn.protocol !== 'SASL_PLAINTEXT';
       writeClients(folder, storedOf(signIn, bootstrapServers, registryUrl));
-      const inShell = (name: string): string => shellWord(`${folder}/${name}`);
-      const inCode = (name: string): string => `'${folder.replace(/['\\]/g, '\\$&')}/${name}'`;
-      return [
-        `${clients} ${way === undefined ? `need ${hasTls ? 'TLS and ' : ''}a password` : `sign in with ${way}`}. Their settings for user ${signIn.username} are in ${folder}:`,
-        `  Java, and Apache Kafka's tools   kafka-topics.sh --bootstrap-server ${bootstrapServers} --command-config ${inShell('client.properties')} --list`,
-        `  librdkafka, kcat                 kcat -F ${inShell('librdkafka.conf')} -L`,
-        `  kafkajs                          new Kafka(require(${inCode('kafkajs.cjs')}))`,
-        `  Python                           Producer(runpy.run_path(${inCode('client.py')})['config'])`,
-        ...(registryUrl === undefined
-          ? []
-          : [
-              `  schema registry                  curl ${hasTls ? `--cacert ${inShell('ca.pem')} ` : ''}-u ${shellWord(signIn.username)} ${registryUrl}/subjects`,
-            ]),
-        ...(isAdmin
-          ? []
-          : [`  as the super user ${SUPER_USER}          ottla topics -F ${inShell('admin.properties')}`]),
-      ].join('\n');
+      const requirement = way === undefined ? `need ${hasTls ? 'TLS and ' : ''}a password` : `sign in with ${way}`;
+      const ofAdmin = isAdmin ? '' : ', and admin.properties for the super user';
+      return (
+        `${clients} ${requirement}. The settings for user ${signIn.username} are in ${folder}:\n` +
+        `  client.properties, librdkafka.conf, kafkajs.cjs, client.py${ofAdmin} (docs/operating/security.md)`
+      );
     },
   };
 }

@@ -153,12 +153,12 @@ export function describeCoverage(
         MAX_PRINTED_CLIENTS,
       ),
     ),
-    ...section('Errors that the clients have met:', named(clients, 'errors')),
+    ...section('Errors that the clients have received:', named(clients, 'errors')),
     ...shortened([...Map.groupBy(open, ({ clientId }) => clientId).keys()], MAX_PRINTED_CLIENTS).flatMap((id, at) =>
       at >= MAX_PRINTED_CLIENTS
         ? id
         : section(
-            `Errors that client ${JSON.stringify(id)} must survive and has not met, each API with the fault rule for its first:`,
+            `Errors that client ${JSON.stringify(id)} must survive, but no test has provoked. Each rule provokes the first error above it:`,
             [
               ...Map.groupBy(
                 open.filter(({ clientId }) => clientId === id),

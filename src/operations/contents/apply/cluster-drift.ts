@@ -39,7 +39,7 @@ export async function driftOf(
   const { as, signIn, hasOtherSignIn, rules, shown } = await readRules({ ...source, note: () => {} }, topics);
   const compare = (name: string, actual: Value, wanted: Value): void => {
     if (wanted === undefined || actual === wanted) return;
-    drift.push({ resource: 'cluster', kind: 'drift', text: `${name} is ${actual}, and ${wanted} by the file` });
+    drift.push({ resource: 'cluster', kind: 'drift', text: `${name} is ${actual}, but the file says ${wanted}` });
   };
   const release = file.as === undefined ? undefined : releaseText(file.as);
   // Such a file, as an export writes it, also says that all other rules are the default.

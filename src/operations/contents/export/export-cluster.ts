@@ -100,7 +100,9 @@ export async function exportCluster(source: SchemaSource & RulesSource, options:
       "Not copied: who may use the schema registry. That of a start has the sign-in of its brokers, and applies a topic's ACLs to its subjects.",
     );
   if (cluster.acls === true && cluster.user === undefined)
-    note('Clients of a start are a super user. To meet the ACLs, name your service in cluster.user, or with --user.');
+    note(
+      'Clients of the local broker sign in as a super user. To apply the ACLs, name your service with --user, or in cluster.user.',
+    );
   else if (
     cluster.acls !== true &&
     settings.acls.length > 0 &&
