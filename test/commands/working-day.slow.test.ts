@@ -114,10 +114,10 @@ describe('start --detach', () => {
       env: { KAFKA_NUM_PARTITIONS: '2' },
     });
     expect(output.split('\n').slice(1, -2).sort()).toEqual([
-      'ottla:   --config ssl.key.password has changed',
       'ottla:   --as has changed from 3.9 to 3.8',
-      'ottla:   the variable KAFKA_NUM_PARTITIONS was added after the broker started',
+      'ottla:   --config ssl.key.password has changed',
       'ottla:   orders.txt has changed',
+      'ottla:   the variable KAFKA_NUM_PARTITIONS was added after the broker started',
     ]);
     expect(output).toContain('For other flags, run `ottla stop`');
     const { state } = stateOf(project);

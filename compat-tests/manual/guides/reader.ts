@@ -34,7 +34,8 @@ export function assertPrinted(output: string, expected: string): void {
   let lines = output.replace(/ +/g, ' ').split('\n');
   for (const line of expected.replace(/ +/g, ' ').split('\n')) {
     if (line === '' || line === '…') continue;
-    const pattern = new RegExp(`^${line.split('…').map(RegExp.escape).join('.*')}$`);
+    const parts = line.split('…').map((part) => RegExp.escape(part));
+    const pattern = new RegExp(`^${parts.join('.*')}$`);
     const index = lines.findIndex((each) => pattern.test(each));
     assert.ok(index >= 0, `"${line}" is missing in: ${output}`);
     lines = lines.slice(index + 1);
