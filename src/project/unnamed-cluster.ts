@@ -91,7 +91,7 @@ export async function checkDefaultCluster(use: DefaultUse, variables: Variables)
   const advice =
     own === undefined
       ? `To go on, add`
-      : `The variables of this shell name it; for this project, run eval "$(ottla status --env)". To go on with the other, add`;
+      : `The variables of this shell point to that broker; for this project, run eval "$(ottla status --env)". To go on with the other, add`;
   if (!use.isChange) return `Using the broker of the project in ${owner.folder}: ${addresses}.`;
   throw new ProjectError(
     `nothing was changed, because ${addresses} is the broker of the project in ${owner.folder}, and this folder is not part of it. ` +

@@ -53,7 +53,7 @@ test('a cluster names the release of --as, and the cluster id that its folder ke
   const start = async (id: string): Promise<Run> => {
     const flags = ['--brokers', '2', '--as', '2.8', '--data-dir', folder, ...WITHOUT_EXTRAS];
     const run = ottla(['start', ...flags], { env: { CLUSTER_ID: id } });
-    await until(() => run.output().includes('Clients get the APIs of Apache Kafka 2.8'), 'the release is named');
+    await until(() => run.output().includes('The broker imitates Apache Kafka 2.8'), 'the release is named');
     return run;
   };
   const first = await start('MkU3OEVBNTcwNTJENDM2Qg');

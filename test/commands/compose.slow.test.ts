@@ -24,7 +24,7 @@ async function freePorts(length: number): Promise<number[]> {
 
 async function started(...flags: string[]): Promise<Run> {
   const run = ottla(['start', '--compose', file, '--no-console', ...flags]);
-  await printed(run, /Taken: .*\n/);
+  await printed(run, /Ottla runs: .*\n/);
   return run;
 }
 
@@ -97,7 +97,7 @@ test('starts the brokers, users, topics and registry of a file, and runs none of
   );
   const run = await started();
   expect(run.output()).toContain(
-    `Taken: kafka5 (port ${first} with SASL_PLAINTEXT), kafka7 (port ${second} with SASL_PLAINTEXT) as Apache Kafka 3.6.2; the schema registry (port ${registry}); the topics orders\n` +
+    `Ottla runs: kafka5 (port ${first} with SASL_PLAINTEXT), kafka7 (port ${second} with SASL_PLAINTEXT) as Apache Kafka 3.6.2; the schema registry (port ${registry}); the topics orders\n` +
       'Not needed: zookeeper\nLeft out: init; to start them with Docker, add --with-services\n',
   );
   const withPassword = (password: string) => ({ sasl: { mechanism: 'plain', username: 'ann', password } as const });
@@ -137,7 +137,7 @@ test('an init container creates topics, configs, users and ACLs, and only the to
   writeFileSync(file, JSON.stringify({ services: { a: broker(first), b: broker(second), init } }));
   const run = await started();
   expect(run.output()).toMatch(
-    /; the topics orders, stock\nFailed: a line of init: .* wider .*replication factor.*\nRead: the commands of init\n/i,
+    /; the topics orders, stock\nFailed: a line of init: .* wider .*replication factor.*\nOttla has run the Kafka commands of init\n/i,
   );
   expect(await topicsAt(first)).toMatchObject({ orders: [[1001, 1002]], stock: [[1001, 1002]] });
   for (const [words, expected] of [
@@ -217,7 +217,7 @@ test('a start without --compose does not silently treat the data folder of a com
     const run = ottla(['run', '--compose', file, '--', SHELL, '-c', script], { env: { KAFKA_TOPIC: 'orders' } });
     expect(await run.ended).toBe(0);
     expect(run.output()).toMatch(new RegExp(`\nlocalhost:${port} http://localhost:${proxy}\ntrue\n.*orders`, 's'));
-    expect(run.output()).toContain(`ottla: Taken: kafka (port ${port}) as Apache Kafka 2.8; the HTTP proxy`);
+    expect(run.output()).toContain(`ottla: Ottla runs: kafka (port ${port}) as Apache Kafka 2.8; the HTTP proxy`);
   },
 );
 
@@ -240,7 +240,7 @@ test('a start without --compose does not silently treat the data folder of a com
     const env = { KAFKA_BOOTSTRAP_SERVERS: `["localhost:${west}"]`, KAFKA_BROKERS: 'other.invalid:9092' };
     const run = ottla(['run', '--compose', file, '--fail-on-findings', '--', SHELL, '-c', script], { env });
     expect(await run.ended).toBe(0);
-    expect(run.output()).toMatch(/Taken: east \(port \d{4,5}\)/);
+    expect(run.output()).toMatch(/Ottla runs: east \(port \d{4,5}\)/);
     expect(run.output().match(/\w+(?= keeps the value)/g)).toEqual(['KAFKA_BROKERS']);
     expect(run.output()).toContain(
       `["localhost:${west}"]\n{"subject":"a","version":1,"id":1,"schema":"\\"string\\""}\ntea\n`,

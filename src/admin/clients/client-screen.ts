@@ -108,8 +108,7 @@ export function factLines(
     ...inLines(
       'unread',
       writes.filter(({ similarTopic }) => similarTopic !== undefined),
-      ({ topic, similarTopic }) =>
-        `No client has read ${topic}. A client reads ${similarTopic}, which has a similar name.`,
+      ({ topic, similarTopic }) => `No client has read ${topic}. Did you mean ${similarTopic}, which a client reads?`,
     ),
     ...inLines(connections > 0 ? 'waits' : 'waited', waits, ({ text }) => text),
   ];

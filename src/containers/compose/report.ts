@@ -51,7 +51,7 @@ export function reportOf(outcome: Outcome, { compose: named, withServices }: Com
     started: started.map(({ name }) => name),
     omissions,
     lines: [
-      ...line('Read: the commands of', outcome.init),
+      ...line('Ottla has run the Kafka commands of', outcome.init),
       ...line('Not needed:', outcome.replaced),
       ...line('Started with Compose:', started),
       ...omissions,

@@ -59,7 +59,9 @@ export class Summary {
   get lines(): string[] {
     const hosted = [...this.#hosted].map(([what, count]) => (count === 1 ? what : `${what} (${count} containers)`));
     return [
-      hosted.length === 0 ? 'No container was Ottla' : printable(`These containers were Ottla: ${hosted.join(', ')}`),
+      hosted.length === 0
+        ? 'Ottla has replaced no container'
+        : printable(`Ottla has replaced these containers: ${hosted.join(', ')}`),
       ...(this.#forwarded.size === 0
         ? []
         : [printable(`These went to the engine: ${[...this.#forwarded].join(', ')}`)]),

@@ -223,5 +223,5 @@ function secureLines(
 
 async function releaseLine(release: string, request: Ready['request']): Promise<string> {
   const missing = await missingApis(new Map([[imitationConfigs.release, release]]), request);
-  return `Clients get the APIs of Apache Kafka ${release}${missing.length === 0 ? '' : `, without ${missing.join(', ')}`}`;
+  return `The broker imitates Apache Kafka ${release}${missing.length === 0 ? '' : `, without ${missing.join(', ')}`}`;
 }

@@ -74,7 +74,7 @@ export function watchFindings(ofClusters: readonly Findings[], flags: FindingFla
       const open = new Set(found);
       const accepted = counted(mistakesOf(all.filter((each) => !open.has(each))).length, 'finding');
       const advice = found.some(({ client }) => client !== null)
-        ? ' To accept the others, add --update-baseline once.'
+        ? ' To accept the findings above too, run once with --update-baseline.'
         : '';
       process.stderr.write(
         `ottla: ${baselinePath} ${updates ? 'now ' : ''}accepts ${accepted} of this run.${advice}\n`,

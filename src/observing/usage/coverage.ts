@@ -158,7 +158,7 @@ export function describeCoverage(
       at >= MAX_PRINTED_CLIENTS
         ? id
         : section(
-            `Errors that client ${JSON.stringify(id)} must survive, but no test has provoked. Each rule provokes the first error above it:`,
+            `Errors that client ${JSON.stringify(id)} must survive, and has not got in any test. Below each list is a fault rule that causes its first error:`,
             [
               ...Map.groupBy(
                 open.filter(({ clientId }) => clientId === id),
