@@ -100,7 +100,9 @@ async function serveUntilEnd(options: ServerOptions): Promise<void> {
   );
   await within(systemClock, END_MS, Promise.all(removals), undefined);
   if (!printsAtOnce) {
-    (isUsed ? summary.lines : ['warning: no program has used DOCKER_HOST, so no container was Ottla']).forEach(print);
+    (isUsed ? summary.lines : ['warning: no program has used DOCKER_HOST, so Ottla has replaced no container']).forEach(
+      print,
+    );
     if (testcontainersProperties().has('tc.host'))
       print(`warning: Testcontainers prefers tc.host in ${PROPERTIES_FILE} to DOCKER_HOST: remove that line`);
   }

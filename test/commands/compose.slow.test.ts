@@ -24,7 +24,7 @@ async function freePorts(length: number): Promise<number[]> {
 
 async function started(...flags: string[]): Promise<Run> {
   const run = ottla(['start', '--compose', file, '--no-console', ...flags]);
-  await printed(run, /Ottla runs: .*\n/);
+  await printed(run, /Running without Docker: .*\n/);
   return run;
 }
 
@@ -97,7 +97,7 @@ test('starts the brokers, users, topics and registry of a file, and runs none of
   );
   const run = await started();
   expect(run.output()).toContain(
-    `Ottla runs: kafka5 (port ${first} with SASL_PLAINTEXT), kafka7 (port ${second} with SASL_PLAINTEXT) as Apache Kafka 3.6.2; the schema registry (port ${registry}); the topics orders\n` +
+    `Running without Docker: kafka5 (port ${first} with SASL_PLAINTEXT), kafka7 (port ${second} with SASL_PLAINTEXT) as Apache Kafka 3.6.2; the schema registry (port ${registry}); the topics orders\n` +
       'Not needed: zookeeper\nLeft out: init; to start them with Docker, add --with-services\n',
   );
   const withPassword = (password: string) => ({ sasl: { mechanism: 'plain', username: 'ann', password } as const });
@@ -217,7 +217,9 @@ test('a start without --compose does not silently treat the data folder of a com
     const run = ottla(['run', '--compose', file, '--', SHELL, '-c', script], { env: { KAFKA_TOPIC: 'orders' } });
     expect(await run.ended).toBe(0);
     expect(run.output()).toMatch(new RegExp(`\nlocalhost:${port} http://localhost:${proxy}\ntrue\n.*orders`, 's'));
-    expect(run.output()).toContain(`ottla: Ottla runs: kafka (port ${port}) as Apache Kafka 2.8; the HTTP proxy`);
+    expect(run.output()).toContain(
+      `ottla: Running without Docker: kafka (port ${port}) as Apache Kafka 2.8; the HTTP proxy`,
+    );
   },
 );
 
@@ -240,7 +242,7 @@ test('a start without --compose does not silently treat the data folder of a com
     const env = { KAFKA_BOOTSTRAP_SERVERS: `["localhost:${west}"]`, KAFKA_BROKERS: 'other.invalid:9092' };
     const run = ottla(['run', '--compose', file, '--fail-on-findings', '--', SHELL, '-c', script], { env });
     expect(await run.ended).toBe(0);
-    expect(run.output()).toMatch(/Ottla runs: east \(port \d{4,5}\)/);
+    expect(run.output()).toMatch(/Running without Docker: east \(port \d{4,5}\)/);
     expect(run.output().match(/\w+(?= keeps the value)/g)).toEqual(['KAFKA_BROKERS']);
     expect(run.output()).toContain(
       `["localhost:${west}"]\n{"subject":"a","version":1,"id":1,"schema":"\\"string\\""}\ntea\n`,

@@ -515,7 +515,7 @@ test('run --compose uses the cluster of a running start, refuses flags that this
     ...[SHELL, '-c', 'echo tea | "$0" "$1" produce orders; exit 7', process.execPath, COMMAND],
   ];
   const foreground = ottla(['start', '--compose', 'compose.yaml', '--no-console'], { cwd: project.folder });
-  await printed(foreground, /Ottla runs: /);
+  await printed(foreground, /Running without Docker: /);
   expect(await project.output(run(), 7)).toContain('Its data is not fresh');
   expect(await project.output('consume orders')).toMatch(/\ntea\n$/);
   const refusal = await project.output(run('--strict', '--fail-on-findings'), 2);

@@ -66,7 +66,7 @@ export const composeChecks: Checks = {
     project,
   ) {
     const file = project.add(teamFile('confluent'));
-    for (const moment of [/postgres-1 +Start/, /Ottla runs: /]) {
+    for (const moment of [/postgres-1 +Start/, /Running without Docker: /]) {
       const { child, code, text } = withServices(['start', '--no-console'], [file]);
       await until(() => moment.test(text()), `the output has ${moment}`);
       child.kill('SIGINT');

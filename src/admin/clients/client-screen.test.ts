@@ -56,7 +56,7 @@ test('clients with the same refusal share one entry, and leave room for another 
 test('a written topic that no client reads is named only if a client reads a similar one', () => {
   const writer = (topic: string) => client('shop', { writes: [{ topic, records: 1, lastMs: 0 }] });
   const reader = client('kitchen', { reads: [{ ...emptyRead('orders'), hasGotRecords: true }] });
-  expect(screenOf(reader, writer('ordres'))).toMatch(/^shop[^]*No client has read ordres\. A client reads orders/);
+  expect(screenOf(reader, writer('ordres'))).toMatch(/^shop[^]*No client has read ordres\. Did you mean orders/);
   expect(screenOf(reader, writer('orders')) + screenOf(reader, writer('invoices'))).not.toContain('unread');
 });
 

@@ -382,7 +382,7 @@ describe('a broker', () => {
       'redpanda start --kafka-addr in://0.0.0.0:9092,out://0.0.0.0:19092 --advertise-kafka-addr=in://panda:9092,out://localhost:19092';
     const panda = { image: 'redpandadata/redpanda', command, ports: ['19092:19092', '18081:8081', '18082:8082'] };
     expect(takenOf(await read({ panda }))).toBe(
-      'Ottla runs: panda (port 19092) as Apache Kafka 4.4; the schema registry (port 18081); the HTTP proxy (port 18082)',
+      'Running without Docker: panda (port 19092) as Apache Kafka 4.4; the schema registry (port 18081); the HTTP proxy (port 18082)',
     );
   });
 });
@@ -552,7 +552,7 @@ describe('the start reports', () => {
     ['confluentinc/cp-kafka:7.6.0', '3.6.2'],
   ])('the patch release that it imitates, if %s names another', async (image, release) => {
     expect(takenOf(await read({ kafka: kafka({}, { image }) }))).toBe(
-      `Ottla runs: kafka (port 9092) as Apache Kafka ${release}`,
+      `Running without Docker: kafka (port 9092) as Apache Kafka ${release}`,
     );
   });
 
@@ -660,7 +660,7 @@ describe('the start reports', () => {
     await expect(read(withLevel('ful'))).rejects.toThrow('is FUL, which is no compatibility level');
     const without = await read(withLevel('none'), { options: { schemaRegistry: false } });
     expect([takenOf(without), ...without.report.lines]).toEqual([
-      'Ottla runs: kafka (port 9092) as Apache Kafka 4.4',
+      'Running without Docker: kafka (port 9092) as Apache Kafka 4.4',
       'Left out, because they need Kafka in a container: registry; see ottla compose-override',
     ]);
   });

@@ -155,7 +155,7 @@ export function readCluster(
           return `${port || free}${protocol === 'PLAINTEXT' ? '' : ` with ${protocol}`}`;
         });
     return [
-      `Ottla runs: ${nodes.map((each, at) => `${each.service.name} (port ${ports(each, at).join(', ')})`).join(', ')} as ${releaseText(first.service, release)}`,
+      `Running without Docker: ${nodes.map((each, at) => `${each.service.name} (port ${ports(each, at).join(', ')})`).join(', ')} as ${releaseText(first.service, release)}`,
       ...(registryPort === undefined ? [] : [`the schema registry (port ${running.registryPort})`]),
       ...(proxyPort === undefined ? [] : [`the HTTP proxy (port ${proxyPort})`]),
       ...(topics.length === 0 ? [] : [`the topics ${listed(topics, MAX_LISTED)}`]),
