@@ -30,7 +30,8 @@ export function worseTable(found: readonly Worse[]): string {
   );
 }
 
-function withRange(values: readonly number[]): string {
+/** The median, and the range if there are several values. */
+export function withRange(values: readonly number[]): string {
   if (values.length === 0) return 'no value';
   const text = (value: number): string => String(Number(value.toPrecision(3)));
   const range = values.length > 1 ? ` (${text(Math.min(...values))}–${text(Math.max(...values))})` : '';

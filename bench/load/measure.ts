@@ -71,13 +71,23 @@ export class Meter {
 
 let ticksPerSecond: number | undefined;
 
+export interface CpuTime {
+  readonly user: number;
+  readonly kernel: number;
+}
+
 /** CPU time of a process with all its threads, in seconds, from Linux's process statistics. */
-export function cpuSeconds(pid: number): number {
+export function cpuTime(pid: number): CpuTime {
   ticksPerSecond ??= Number(execFileSync('getconf', ['CLK_TCK'], { encoding: 'utf8' }));
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8')
     .replace(/^.*\) /s, '')
     .split(' ');
-  return (Number(fields[11]) + Number(fields[12])) / ticksPerSecond;
+  return { user: Number(fields[11]) / ticksPerSecond, kernel: Number(fields[12]) / ticksPerSecond };
+}
+
+export function cpuSeconds(pid: number): number {
+  const { user, kernel } = cpuTime(pid);
+  return user + kernel;
 }
 
 /** Resident memory of a process, MiB: current and peak. */

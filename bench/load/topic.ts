@@ -9,12 +9,14 @@ import {
 import {
   CreateTopicsRequest,
   CreateTopicsResponse,
+  DeleteTopicsRequest,
   MetadataRequest,
   MetadataResponse,
 } from '../../src/wire/messages/index.ts';
 import { Connection, prepare, type Target } from './connection.ts';
 
 const VERSION = 7;
+const DELETE_VERSION = 5;
 const METADATA_VERSION = 12;
 
 export function decode<P extends Message>(response: P, version: number, frame: Buffer): Infer<P> {
@@ -55,6 +57,12 @@ export async function createTopics(target: Target, topics: readonly NewTopic[]):
     if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS)
       throw new Error(`topic ${name} was not created: ${errorName(errorCode)}`);
   }
+}
+
+export async function deleteTopic(target: Target, name: string): Promise<void> {
+  const connection = await Connection.open(target);
+  await connection.request(prepare(DeleteTopicsRequest, DELETE_VERSION, { topicNames: [name], timeoutMs: 60_000 }));
+  connection.close();
 }
 
 function onBroker(brokerId: number, partitions: number): { partitionIndex: number; brokerIds: number[] }[] {
