@@ -43,6 +43,8 @@ export interface Checker {
   check(payload: Buffer): void;
   /** The name by which Confluent's RecordNameStrategy calls the subject, if the schema has one. */
   recordName(payload: Buffer): string | undefined;
+  /** An upper bound for the work of `check` on any payload of this size, in steps of about 20 ns; Infinity if none is known. */
+  maxSteps(bytes: number): number;
 }
 
 /** Converts between values and the bytes after the schema id. Throws an error with the reason for input that does not fit. */

@@ -98,7 +98,11 @@ function* checkStep(
   const all = (): ReturnType<typeof work> => work(fields.length);
   for (let first = fields[at]; first !== undefined; first = fields[at]) {
     const sizeMs = Math.ceil((LIMIT.msPerKiB * first.bytes.length) / 1024);
-    let result = longRuns === undefined ? { value: all() } : withinCpuTime(LIMIT.ms + sizeMs, all);
+    let result: { readonly value: ReturnType<typeof work> } | undefined;
+    if (longRuns === undefined) result = { value: all() };
+    // Node starts a thread for each time limit, which costs more than the check of a usual batch.
+    else if (first.check.isShort(first.bytes, first.header)) result = { value: work(at + 1) };
+    else result = withinCpuTime(LIMIT.ms + sizeMs, all);
     if (result === undefined && fields[at] === first) {
       // The first run may have spent its time on warming up.
       yield;

@@ -40,6 +40,12 @@ export class CompiledSchemas {
     this.#longRuns = new LongRuns(clock);
   }
 
+  /** The checker of a schema that is compiled already. */
+  ready(version: Version): Checker | undefined {
+    const known = this.#known.get(version);
+    return known !== undefined && 'check' in known ? known : undefined;
+  }
+
   /** Call it again after its promise. */
   of(state: RegistryState, version: Version): Compiled | Promise<void> {
     const known = this.#known.get(version);

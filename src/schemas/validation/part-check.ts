@@ -24,6 +24,9 @@ export type Misfit = { readonly text: string } & (
 /** A promise means that a schema is being compiled: check again after it. */
 type Outcome = Misfit | undefined | Promise<void>;
 
+/** About 40 ms for the worst schema and record, and microseconds for usual ones. */
+const MAX_SHORT_STEPS = 2_000_000;
+
 const NO_ID: Misfit = { kind: 'no id', text: 'it has no schema id' };
 
 /** Applies a rule, and remembers what it has looked up in one revision of the schemas. */
@@ -49,6 +52,14 @@ export class PartCheck {
   /** Whether the check runs code that depends on a user's schema. */
   get readsContent(): boolean {
     return this.rule.checksContent || this.rule.strategy !== 'topic';
+  }
+
+  /** Whether `misfitOf` is sure to end soon, and so needs no time limit. */
+  isShort(bytes: Buffer, header: Buffer | undefined): boolean {
+    const framed = unframe(bytes, header);
+    const version = framed === undefined ? this.#latest : this.#versionsOf(framed.id)[0];
+    const checker = version && this.#compiled.ready(version);
+    return checker !== undefined && checker.maxSteps(bytes.length) <= MAX_SHORT_STEPS;
   }
 
   /** @param header from `schemaHeaderOf` */

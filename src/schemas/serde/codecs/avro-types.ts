@@ -35,6 +35,7 @@ export const definitionOf = (type: Type): Definition => definitions.get(type) ??
 
 /** Elements such as null take no bytes, so a record may have this many more elements than bytes. */
 const MAX_EMPTY_ELEMENTS = 10_000;
+export const maxElementsIn = (bytes: number): number => bytes + MAX_EMPTY_ELEMENTS;
 let elementsLeft = 0;
 
 /** An element of an array or map. avsc trusts their count, so a few damaged bytes would make it read billions. */
@@ -55,7 +56,7 @@ export function elementTypeOf(collection: Type): Type {
 }
 
 export function readBinary(type: Type, payload: Buffer): unknown {
-  elementsLeft = payload.length + MAX_EMPTY_ELEMENTS;
+  elementsLeft = maxElementsIn(payload.length);
   return type.fromBuffer(payload);
 }
 
@@ -72,7 +73,7 @@ export function checkBinary(type: Type, payload: Buffer): void {
   try {
     readBinary(type, payload);
   } catch (error) {
-    elementsLeft = payload.length + MAX_EMPTY_ELEMENTS;
+    elementsLeft = maxElementsIn(payload.length);
     const left = payload.length - skip(type, payload, 0);
     throw left > 0 ? new Error(`${counted(left, 'byte')} after the last field`) : error;
   }

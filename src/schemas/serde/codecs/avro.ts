@@ -7,9 +7,9 @@ import type { Codec, SchemaSource } from '../codec.ts';
 import { parseJsonWithFractions } from '../exact-json.ts';
 import { checkedText, choicesFor, misfit } from '../scalars.ts';
 import { scalarReader, scalarWriter, type Convert, type Form } from './avro-scalars.ts';
-import { avroTypeOf, checkBinary, definitionOf, elementTypeOf, readBinary, writeBinary } from './avro-types.ts';
+import { avroTypeOf, checkBinary, definitionOf, elementTypeOf, maxElementsIn, readBinary, writeBinary } from './avro-types.ts';
 import { Union, type Branch } from './avro-unions.ts';
-import { attempt, cached, fieldConverter, hasFields, mapValues, withField, type Fields } from './objects.ts';
+import { attempt, cached, expandedSize, fieldConverter, hasFields, mapValues, withField, type Fields } from './objects.ts';
 
 /** Such as `20.0`, which selects the double in a union with a long. */
 const WHOLE_FRACTION = /\d(\.0+|(\.\d+)?[eE][+-]?\d+)\s*([,}\]]|$)/;
@@ -19,7 +19,7 @@ export function avroCodec(source: SchemaSource): Codec {
   const normalize = (part: unknown): unknown => normalized(type, part);
   // Confluent's serializers write a value of the schema "bytes" without its length.
   const isRaw = kindOf(type) === 'bytes' && source.bare === undefined;
-  const needsFractions = hasMixedNumbers(type);
+  const needsFractions = typesIn(type).values().some(hasMixedNumbers);
   return {
     decode: (payload, isStandardJson) => ({
       value: fromAvro(type, isRaw ? payload : readBinary(type, payload), isStandardJson ? 'standard' : 'plain'),
@@ -31,10 +31,16 @@ export function avroCodec(source: SchemaSource): Codec {
       const converted = toAvro(type, given, isStandardJson ? 'standard' : 'plain');
       return isRaw ? (converted as Buffer) : writeBinary(type, converted);
     },
-    checker: () => ({
-      check: (payload) => (isRaw ? undefined : checkBinary(type, payload)),
-      recordName: () => definitionOf(type).name,
-    }),
+    checker: () => {
+      const size = expandedSize(type, innerTypesOf);
+      const hasElements = typesIn(type).values().some(isCollection);
+      return {
+        check: (payload) => (isRaw ? undefined : checkBinary(type, payload)),
+        recordName: () => definitionOf(type).name,
+        // A node is read once, or once for each element.
+        maxSteps: (bytes) => bytes + size * (hasElements ? maxElementsIn(bytes) : 1),
+      };
+    },
   };
 }
 
@@ -42,17 +48,24 @@ const kindOf = (type: Type): unknown => definitionOf(type).type;
 
 const unionOf = cached((union: Type) => new Union(union, writerOf));
 
-/** Whether a type contains a union of an integer and a floating-point number. */
-function hasMixedNumbers(root: Type): boolean {
+const isCollection = (type: Type): boolean => kindOf(type) === 'array' || kindOf(type) === 'map';
+
+function innerTypesOf(type: Type): Type[] {
+  if (isCollection(type)) return [elementTypeOf(type)];
+  if (kindOf(type) === 'record') return fieldsOf(type).map((field) => field.type);
+  return kindOf(type) === 'union' ? unionOf(type).branches.map((branch) => branch.type) : [];
+}
+
+function typesIn(root: Type): ReadonlySet<Type> {
   const all = new Set([root]);
-  for (const type of all) {
-    const kind = kindOf(type);
-    const branches = kind === 'union' ? unionOf(type).branches : [];
-    if ([/^(int|long)$/, /^(float|double)$/].every((names) => branches.some(({ key }) => names.test(key)))) return true;
-    for (const each of kind === 'record' ? fieldsOf(type) : branches) all.add(each.type);
-    if (kind === 'array' || kind === 'map') all.add(elementTypeOf(type));
-  }
-  return false;
+  for (const type of all) for (const inner of innerTypesOf(type)) all.add(inner);
+  return all;
+}
+
+/** Whether a type is a union of an integer and a floating-point number. */
+function hasMixedNumbers(type: Type): boolean {
+  const branches = kindOf(type) === 'union' ? unionOf(type).branches : [];
+  return [/^(int|long)$/, /^(float|double)$/].every((names) => branches.some(({ key }) => names.test(key)));
 }
 
 /** The fields of a record; `key` is the name in the values of avsc. */

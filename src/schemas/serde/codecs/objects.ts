@@ -37,6 +37,22 @@ export function cached<Key extends object, T>(compute: (key: Key) => T): (key: K
   return (key) => results.get(key) ?? ((results.has(key) ? results : results.set(key, compute(key))).get(key) as T);
 }
 
+const MAX_EXPANDED_NODES = 1_000;
+
+/**
+ * Counts the nodes of a schema, and a shared node for each of its uses. Infinity for a large or a recursive schema.
+ * @param childrenOf returns undefined for a node whose cost has no bound
+ */
+export function expandedSize<Node>(root: Node, childrenOf: (node: Node) => readonly Node[] | undefined): number {
+  const nodes = [root];
+  for (const node of nodes) {
+    const children = childrenOf(node);
+    if (children === undefined || nodes.length + children.length > MAX_EXPANDED_NODES) return Infinity;
+    nodes.push(...children);
+  }
+  return nodes.length;
+}
+
 /** Whether a value is an object with data, and not a matcher such as `expect.any(String)`. */
 export const hasFields = (value: unknown): value is Fields =>
   isPlainObject(value) && typeof value['asymmetricMatch'] !== 'function';

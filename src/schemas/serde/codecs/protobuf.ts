@@ -5,7 +5,7 @@
 import protobuf, { type Field, type NamespaceBase, type Reader, type ReflectionObject, type Type } from 'protobufjs';
 import { MESSAGE_NAME } from '../annotated.ts';
 import type { Codec, Normalize, SchemaSource } from '../codec.ts';
-import { hasFields } from './objects.ts';
+import { expandedSize, hasFields } from './objects.ts';
 import { checkFields } from './protobuf-check.ts';
 import { mayBeGroup, withGroupsAsMessages, withoutGroupsInOneofs } from './protobuf-groups.ts';
 import { addImports } from './protobuf-imports.ts';
@@ -53,11 +53,15 @@ const hasField = (parent: NamespaceBase, fits: (field: Field) => boolean): boole
   (parent instanceof protobuf.Type && parent.fieldsArray.some(fits)) ||
   parent.nestedArray.some((nested) => nested instanceof protobuf.Namespace && hasField(nested, fits));
 
+const membersOf = (object: ReflectionObject): ReflectionObject[] => [
+  ...(object instanceof protobuf.Type ? object.fieldsArray : []),
+  ...(object instanceof protobuf.Namespace ? object.nestedArray : []),
+];
+
 /** protobufjs computes a full name at each use, which takes a tenth of the time of a conversion. */
 function fixFullNames(object: ReflectionObject): void {
   Object.defineProperty(object, 'fullName', { value: object.fullName, configurable: true });
-  if (object instanceof protobuf.Type) object.fieldsArray.forEach(fixFullNames);
-  if (object instanceof protobuf.Namespace) object.nestedArray.forEach(fixFullNames);
+  membersOf(object).forEach(fixFullNames);
 }
 
 const FIRST_TAG = 8;
@@ -78,6 +82,7 @@ export function protobufCodec({ text, references, bare }: SchemaSource): Codec {
   const bareMessage = bare && messageNamed(messages, bare.message);
   const mayHaveGroups =
     [text, ...references.values()].some((each) => !NEWER_SYNTAX.test(each)) && hasField(root, mayBeGroup);
+  const size = expandedSize<ReflectionObject>(root, membersOf);
   const readable = (type: Type, bytes: Uint8Array): Uint8Array =>
     mayHaveGroups ? withGroupsAsMessages(type, bytes) : bytes;
   const byIndexes = new Map(messages.map((message) => [message.indexes.join(), message]));
@@ -124,6 +129,8 @@ export function protobufCodec({ text, references, bare }: SchemaSource): Codec {
         type.decode(bytes);
       },
       recordName: (payload) => nameOf(open(payload)[0].type),
+      // Groups are copied at each level of nesting.
+      maxSteps: (bytes) => (mayHaveGroups ? Infinity : bytes * size),
     }),
     encoder: (name) => {
       const usual = messageNamed(messages, name);

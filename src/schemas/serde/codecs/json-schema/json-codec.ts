@@ -3,11 +3,11 @@ import { Ajv } from 'ajv';
 import draft04 from 'ajv-draft-04';
 import { loadRe2 } from '../../../../adapters/regex/index.ts';
 import { messageOf } from '../../../../base/index.ts';
-import { Document, draftOf, isJsonObject, parseJson, stringAt } from '../../../schema-json/index.ts';
+import { Document, draftOf, isJsonArray, isJsonObject, parseJson, stringAt, type ReferencedSchema } from '../../../schema-json/index.ts';
 import { UnusableSchemaError, type Codec, type SchemaSource } from '../../codec.ts';
 import { mayLoseDigits, parseExactJson, signedJson } from '../../exact-json.ts';
 import { compactJson } from '../../json-text.ts';
-import { attempt } from '../objects.ts';
+import { attempt, expandedSize } from '../objects.ts';
 import { reasonsOf, type Failure } from './check.ts';
 import { SchemaChecks } from './schema-checks.ts';
 import { sharedSearches } from './searches.ts';
@@ -48,7 +48,25 @@ function errorOf(failure: Failure): Error {
   return new Error(text.slice(0, MAX_REASON_LENGTH));
 }
 
+/** The time of these keywords can grow faster than the value. */
+const UNBOUNDED = ['pattern', 'patternProperties', 'format', 'uniqueItems', '$recursiveRef', '$dynamicRef'];
+
+/** The members and the target of any JSON in a schema; undefined if the time of its check has no bound. */
+function partsOf({ json, document }: ReferencedSchema): ReferencedSchema[] | undefined {
+  if (isJsonArray(json)) return json.map((each) => ({ json: each, document }));
+  if (!isJsonObject(json)) return [];
+  // The comparison with anything but text prints the whole value.
+  const allowed = [json.get('enum'), json.get('const')].flat();
+  if (UNBOUNDED.some((name) => json.has(name)) || allowed.some((each) => each !== undefined && typeof each !== 'string'))
+    return undefined;
+  const members = [...json.values()].map((each) => ({ json: each, document }));
+  const reference = stringAt(json, '$ref');
+  return reference === undefined ? members : attempt(() => [...members, document.find(reference, json)]);
+}
+
 interface Compiled {
+  /** Each part of the schema is applied to each part of a value once at most. */
+  readonly stepsPerByte: number;
   readonly title: string | undefined;
   /** Throws if the value does not fit. */
   readonly validate: (value: unknown, text: string) => void;
@@ -66,6 +84,7 @@ function compile(source: SchemaSource): Compiled {
     return failure && ofAjv.failureOf(value, document) && failure;
   };
   return {
+    stepsPerByte: expandedSize({ json: root, document }, partsOf),
     title: isJsonObject(root) ? stringAt(root, 'title') : undefined,
     validate(value, text) {
       let failure: Failure | undefined;
@@ -99,7 +118,7 @@ export function jsonCodec(source: SchemaSource): Codec {
       };
     },
     checker: () => {
-      const { validate, title } = (compiled ??= compile(source));
+      const { validate, title, stepsPerByte } = (compiled ??= compile(source));
       return {
         check: (payload) => {
           const text = payload.toString();
@@ -109,6 +128,7 @@ export function jsonCodec(source: SchemaSource): Codec {
           validate(value, text);
         },
         recordName: () => title,
+        maxSteps: (bytes) => bytes * stepsPerByte,
       };
     },
   };
