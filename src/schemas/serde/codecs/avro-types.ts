@@ -55,7 +55,11 @@ export function elementTypeOf(collection: Type): Type {
   return ((itemsType ?? valuesType) as Element).underlyingType;
 }
 
-export function readBinary(type: Type, payload: Buffer): unknown {
+/** Decoding text takes most of the time of a record, and a check accepts any bytes as text. */
+let skipsText = false;
+
+export function readBinary(type: Type, payload: Buffer, isCheck = false): unknown {
+  skipsText = isCheck;
   elementsLeft = maxElementsIn(payload.length);
   return type.fromBuffer(payload);
 }
@@ -71,7 +75,7 @@ export function writeBinary(type: Type, value: unknown): Uint8Array {
 /** Like `readBinary`, but the error names the field. */
 export function checkBinary(type: Type, payload: Buffer): void {
   try {
-    readBinary(type, payload);
+    readBinary(type, payload, true);
   } catch (error) {
     elementsLeft = maxElementsIn(payload.length);
     const left = payload.length - skip(type, payload, 0);
@@ -111,6 +115,7 @@ interface Tap {
   readBytes(): Buffer;
   /** Undefined after the end of the bytes. */
   readString(): string | undefined;
+  skipString(): void;
   readLong(): number;
   writeLong(long: number): void;
 }
@@ -137,6 +142,10 @@ class Long extends avsc.types.LongType {
 }
 
 function readText(tap: Tap): string {
+  if (skipsText) {
+    tap.skipString();
+    return '';
+  }
   const start = tap.pos;
   const text = tap.readString() ?? '';
   if (!text.includes('\ufffd')) return text;

@@ -124,9 +124,7 @@ export function protobufCodec({ text, references, bare }: SchemaSource): Codec {
       check: (payload) => {
         const [{ type }, given] = open(payload);
         const bytes = readable(type, given);
-        checkFields(type, bytes);
-        // For maps, groups, packed numbers and required fields.
-        type.decode(bytes);
+        if (!checkFields(type, bytes)) type.decode(bytes);
       },
       recordName: (payload) => nameOf(open(payload)[0].type),
       // Groups are copied at each level of nesting.
