@@ -75,6 +75,19 @@ describe('FrameAssembler', () => {
     expect(into.target?.length).toBeLessThanOrEqual(1 << 20);
   });
 
+  test.each([
+    { earlier: 2 << 20, allocated: 16 << 20 },
+    { earlier: 1 << 20, allocated: 1 << 20 },
+  ])('allocates $allocated bytes for a size that follows a frame of $earlier bytes', ({ earlier, allocated }) => {
+    const into = assembler(100 << 20);
+    receive(into, framed(Buffer.alloc(earlier)), [65_536]);
+    const head = Buffer.alloc(4);
+    head.writeInt32BE(100 << 20);
+    into.push(head);
+    expect(into.next()).toBeUndefined();
+    expect(into.target?.length).toBe(allocated);
+  });
+
   test.each([3, 40_000])('peekApiKey returns the api key of a frame of %d bytes before next()', (size) => {
     const into = assembler(1 << 20);
     const body = Buffer.alloc(size);

@@ -71,6 +71,8 @@ export class FrameAssembler {
   /** Buffer of a partly received frame, and the number of received bytes. */
   #memory: Buffer | undefined;
   #filled = 0;
+  /** A connection that has sent a large frame gets the memory for the next one at once, which saves a copy. */
+  #trustedBytes = TRUSTED_BYTES;
 
   /**
    * @param admits reserves memory for a frame; returns false if there is none, and is then called again by the next `hasNext`. By
@@ -133,7 +135,7 @@ export class FrameAssembler {
     if (this.#memory === undefined) {
       if (left >= this.#sizeBytes) return true;
       if (left === 0 && this.#sizeBytes < DIRECT_BYTES) return false;
-      this.#memory = this.#pool.take(Math.min(this.#sizeBytes, Math.max(TRUSTED_BYTES, 2 * left)));
+      this.#memory = this.#pool.take(Math.min(this.#sizeBytes, Math.max(this.#trustedBytes, 2 * left)));
     }
     this.#fill();
     return this.#filled === this.#sizeBytes;
@@ -147,6 +149,7 @@ export class FrameAssembler {
       frame = this.#pool.take(this.#sizeBytes);
       this.#chunk.copy(frame, 0, this.#at, (this.#at += this.#sizeBytes));
     }
+    this.#trustedBytes = frame.length > TRUSTED_BYTES ? LEAST_GROWTH_BYTES : TRUSTED_BYTES;
     this.#memory = undefined;
     this.#filled = 0;
     this.#sizeBytes = -1;
