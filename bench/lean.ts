@@ -53,7 +53,10 @@ async function onOneBroker(workloads: readonly Workload[]): Promise<void> {
   const floor = await startFloor();
   for (const workload of workloads) {
     const { setting } = workload;
-    await compare([...brokers, ...(setting === 'secure' ? [] : builds), ...(setting === 'floor' ? [floor] : [])], workload);
+    await compare(
+      [...brokers, ...(setting === 'secure' ? [] : builds), ...(setting === 'floor' ? [floor] : [])],
+      workload,
+    );
   }
   for (const system of [...brokers, ...builds, floor]) await system.dispose();
 }
@@ -81,6 +84,8 @@ function print(step: string, bySystem: ReadonlyMap<string, readonly Cost[]>): vo
     const ratio = (of: (cost: Cost) => number): string =>
       costs === reference ? '' : withRange(costs.map((cost, round) => of(cost) / of(reference[round] as Cost)));
     const parts = [middle(({ user }) => user), middle(({ kernel }) => kernel)];
-    console.log(`| ${[step, system, middle(rate), ratio(rate), withRange(costs.map(cpu)), ...parts, ratio(cpu)].join(' | ')} |`);
+    console.log(
+      `| ${[step, system, middle(rate), ratio(rate), withRange(costs.map(cpu)), ...parts, ratio(cpu)].join(' | ')} |`,
+    );
   }
 }

@@ -125,6 +125,7 @@ serve(api.Fetch, 6, (request) => ({
       partitionIndex: partition,
       errorCode: 0,
       highWatermark: logOf(topic, partition).offsets.at(-1) as number,
+      abortedTransactions: null,
       records: recordsFrom(logOf(topic, partition), fetchOffset, partitionMaxBytes),
     })),
   })),

@@ -32,7 +32,9 @@ function commandOf(system: System, workload: Workload, step: string, topic: stri
     const work = step === 'produce' ? produce : `${kcat} -C -o beginning -c ${count} -f ''`;
     return ['sh', '-c', `echo ready && read line && ${work} && echo done`];
   }
-  const usual = Object.entries({ brokers, topic, partitions, count, bytes }).map(([name, value]) => `--${name}=${value}`);
+  const usual = Object.entries({ brokers, topic, partitions, count, bytes }).map(
+    ([name, value]) => `--${name}=${value}`,
+  );
   if (client === 'kafkajs')
     return [process.execPath, '--no-warnings', join(import.meta.dirname, 'kafkajs-client.ts'), ...usual, step];
   return [franzGo, ...usual, ...flags, ...(setting === 'secure' ? system.secureFlags : []), step];
@@ -101,7 +103,9 @@ export async function measureWorkload(system: System, workload: Workload, round:
   // Otherwise this system would pay for the dirty pages of the one before it.
   execFileSync('sync', ['--file-system', tmpdir()]);
   const replicationFactor = setting === 'three brokers' ? 3 : 1;
-  await createTopics(target, [{ name: topic, partitions, replicationFactor, configs: { 'file.delete.delay.ms': '0' } }]);
+  await createTopics(target, [
+    { name: topic, partitions, replicationFactor, configs: { 'file.delete.delay.ms': '0' } },
+  ]);
   await untilIdle(system);
   const costs = new Map<string, Cost>();
   for (const step of steps) costs.set(`${step} ${name}`, await measureStep(system, workload, step, topic));

@@ -7,9 +7,26 @@ import type { Codec, SchemaSource } from '../codec.ts';
 import { parseJsonWithFractions } from '../exact-json.ts';
 import { checkedText, choicesFor, misfit } from '../scalars.ts';
 import { scalarReader, scalarWriter, type Convert, type Form } from './avro-scalars.ts';
-import { avroTypeOf, checkBinary, definitionOf, elementTypeOf, maxElementsIn, readBinary, writeBinary } from './avro-types.ts';
+import {
+  avroTypeOf,
+  checkBinary,
+  definitionOf,
+  elementTypeOf,
+  maxElementsIn,
+  readBinary,
+  writeBinary,
+} from './avro-types.ts';
 import { Union, type Branch } from './avro-unions.ts';
-import { attempt, cached, expandedSize, fieldConverter, hasFields, mapValues, withField, type Fields } from './objects.ts';
+import {
+  attempt,
+  cached,
+  expandedSize,
+  fieldConverter,
+  hasFields,
+  mapValues,
+  withField,
+  type Fields,
+} from './objects.ts';
 
 /** Such as `20.0`, which selects the double in a union with a long. */
 const WHOLE_FRACTION = /\d(\.0+|(\.\d+)?[eE][+-]?\d+)\s*([,}\]]|$)/;

@@ -3,7 +3,15 @@ import { Ajv } from 'ajv';
 import draft04 from 'ajv-draft-04';
 import { loadRe2 } from '../../../../adapters/regex/index.ts';
 import { messageOf } from '../../../../base/index.ts';
-import { Document, draftOf, isJsonArray, isJsonObject, parseJson, stringAt, type ReferencedSchema } from '../../../schema-json/index.ts';
+import {
+  Document,
+  draftOf,
+  isJsonArray,
+  isJsonObject,
+  parseJson,
+  stringAt,
+  type ReferencedSchema,
+} from '../../../schema-json/index.ts';
 import { UnusableSchemaError, type Codec, type SchemaSource } from '../../codec.ts';
 import { mayLoseDigits, parseExactJson, signedJson } from '../../exact-json.ts';
 import { compactJson } from '../../json-text.ts';
@@ -57,7 +65,10 @@ function partsOf({ json, document }: ReferencedSchema): ReferencedSchema[] | und
   if (!isJsonObject(json)) return [];
   // The comparison with anything but text prints the whole value.
   const allowed = [json.get('enum'), json.get('const')].flat();
-  if (UNBOUNDED.some((name) => json.has(name)) || allowed.some((each) => each !== undefined && typeof each !== 'string'))
+  if (
+    UNBOUNDED.some((name) => json.has(name)) ||
+    allowed.some((each) => each !== undefined && typeof each !== 'string')
+  )
     return undefined;
   const members = [...json.values()].map((each) => ({ json: each, document }));
   const reference = stringAt(json, '$ref');
