@@ -34,6 +34,7 @@ const { values: options } = parseArgs({
 const kinds: readonly BrokerKind[] = options['without-apache'] ? ['ottla'] : ['apache', 'ottla'];
 const chosen = (options.wide ? WIDE : MAIN).filter(({ name }) => new RegExp(options.only).test(name));
 const has = (wanted: Workload['setting']): boolean => chosen.some(({ setting }) => setting === wanted);
+const rounded = (_: string, value: unknown): unknown => (typeof value === 'number' ? +value.toPrecision(3) : value);
 
 console.log('| workload | system | per second | ratio | CPU µs | user | kernel | ratio |');
 console.log('| --- | --- | --: | --: | --: | --: | --: | --: |');
@@ -69,6 +70,7 @@ async function compare(systems: readonly System[], workload: Workload): Promise<
     for (const system of round % 2 === 0 ? systems : systems.toReversed())
       for (const [step, cost] of await measureWorkload(system, workload, round)) {
         const costs = rows.getOrInsert(step, new Map()).getOrInsert(system.name, []);
+        console.error(`# round ${round + 1}: ${step}, ${system.name}: ${JSON.stringify(cost, rounded)}`);
         if (round >= warmUps) costs.push(cost);
       }
   for (const [step, bySystem] of rows) print(step, bySystem);

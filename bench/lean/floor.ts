@@ -38,7 +38,7 @@ function append({ file, offsets, positions }: Log, records: Buffer): number {
   return baseOffset;
 }
 
-function recordsFrom({ file, offsets, positions }: Log, offset: number, maxBytes: number): wire.StreamedBytes {
+function recordsFrom({ file, offsets, positions }: Log, offset: number, maxBytes: number): wire.Chunk {
   const first = countBefore(offsets, (each) => each <= offset) - 1;
   let position = positions[first] as number;
   const fitting = countBefore(positions, (each) => each <= position + maxBytes);
@@ -48,7 +48,10 @@ function recordsFrom({ file, offsets, positions }: Log, offset: number, maxBytes
     position += bytes;
     return bytes;
   };
-  return { length: end - position, read };
+  if (end - position > PIECE_BYTES) return { length: end - position, read };
+  const whole = Buffer.allocUnsafe(end - position);
+  read(whole);
+  return whole;
 }
 
 type Handler = (frame: Buffer, header: wire.RequestFrameHeader) => wire.Chunk[];

@@ -17,6 +17,8 @@ export interface Cost extends CpuTime {
   readonly elapsed: number;
 }
 
+/** Clients retry without end if a broker has failed. */
+const STEP_TIMEOUT_MS = 60_000;
 const IDLE_MS = 100;
 const MAX_IDLE_WAITS = 10;
 const MIB = 1024 * 1024;
@@ -73,7 +75,7 @@ function touchFreePages(bytes: number): void {
 
 async function measureStep(system: System, workload: Workload, step: string, topic: string): Promise<Cost> {
   const [program, ...args] = commandOf(system, workload, step, topic);
-  const client = spawn(program, args, { stdio: ['pipe', 'pipe', 'inherit'] });
+  const client = spawn(program, args, { stdio: ['pipe', 'pipe', 'inherit'], timeout: STEP_TIMEOUT_MS });
   const closed = once(client, 'close');
   const lines = createInterface(client.stdout)[Symbol.asyncIterator]();
   const expect = async (line: string): Promise<void> => {
