@@ -1,5 +1,5 @@
 import type { DeepReadonly, RecordSerializer } from '../coordinator/index.ts';
-import { decodeMessage } from '../wire/index.ts';
+import { decodeMessage, encodeWithPrefix } from '../wire/index.ts';
 import {
   GroupMetadataKey,
   GroupMetadataValue,
@@ -13,7 +13,6 @@ import {
   endTransactionMarker,
 } from '../wire/records/index.ts';
 import type { GroupRecord } from './group-records.ts';
-import { encodeWithPrefix } from './encode-with-prefix.ts';
 import { groupTypeOf, kindOfRecordType, loadKindOfRecordType, modernKind } from './kinds.ts';
 
 /** The first two bytes of a key. */

@@ -10,8 +10,18 @@ import { WireError } from './wire-error.ts';
 
 /** Throws WireError if the message has no such version or the version cannot carry the value. */
 export function encodeVersioned<M extends Message>(message: M, version: number, value: Input<M>): Buffer {
+  return encodeWithPrefix(version, message, version, value);
+}
+
+/** Like `encodeVersioned`, with any int16 in front, such as the record type of a coordinator's key. */
+export function encodeWithPrefix<M extends Message>(
+  prefix: number,
+  message: M,
+  version: number,
+  value: Input<M>,
+): Buffer {
   return withWriter((writer) => {
-    writer.int16(version);
+    writer.int16(prefix);
     codec(message, version).encode(writer, value);
     return writer.finishWhole();
   });

@@ -1,7 +1,6 @@
 /** Kafka's record format of modern groups: an int16 type before the key, an int16 version (always 0) before the value. */
 import type { DeepReadonly, WrittenRecord } from '../../coordinator/index.ts';
-import { decodeMessage, type Infer, type Input, type Message } from '../../wire/index.ts';
-import { encodeWithPrefix } from '../encode-with-prefix.ts';
+import { decodeMessage, encodeWithPrefix, type Infer, type Input, type Message } from '../../wire/index.ts';
 
 /** The messages of key and value, by record type. The api key of a key's message is the record type in the log. */
 type Messages = Readonly<Record<string, readonly [key: Message, value: Message]>>;
