@@ -25,12 +25,14 @@ export function receiveInto(receiver: Receiver, accepted: Socket): Socket {
   const handle = (accepted as Socket & Handled)._handle;
   // The handle of a TLS socket belongs to Node's TLS code.
   if (isBun || handle === undefined || handle === null || 'encrypted' in accepted) {
-    accepted.on('data', (chunk: Buffer) => {
+    accepted.on('data', (chunk: Buffer<ArrayBuffer>) => {
       for (let at = 0; at < chunk.length;) {
         const taken = chunk.copy(receiver.target(), 0, at);
         at += taken;
         receiver.received(taken);
       }
+      // Node allocates memory for each TLS record. Left to the garbage collector, it causes full collections.
+      if (!isBun && 'encrypted' in accepted && chunk.length === chunk.buffer.byteLength) chunk.buffer.transfer(0);
     });
     closeAfterPause(accepted);
     return accepted.pause();
