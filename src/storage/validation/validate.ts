@@ -7,6 +7,7 @@ import {
   decompressToSharedMemory,
   estimatedBytes,
   frameAt,
+  freeDecompressed,
   hasDependentBlocks,
   isCompressionReady,
   MAX_DECOMPRESSED_BYTES,
@@ -61,7 +62,10 @@ export function validate(records: Buffer, rules: ValidationRules): ValidBatch | 
     const checked = checkRecords(batch, decompressed, rules);
     if (checked.kind === 'invalid') return checked;
     const plan = planPacking(batch, decompressed, checked, rules);
-    if (plan === undefined) return batchToAppend(batch, checked, rules);
+    if (plan === undefined) {
+      freeDecompressed(batch.compressionType, decompressed);
+      return batchToAppend(batch, checked, rules);
+    }
     if (plan.kind === 'invalid') return plan;
     return batchToAppend(new RecordBatch(packBatch(batch, plan.records, plan.packing)), checked, rules);
   } catch (error) {

@@ -12,6 +12,7 @@ export {
 } from './build-batch.ts';
 export {
   estimatedBytes,
+  freeDecompressed,
   compress,
   decompress,
   decompressToSharedMemory,

@@ -76,6 +76,15 @@ export function decompressToSharedMemory(type: CompressionType, data: Buffer, ma
   }
 }
 
+/**
+ * Frees a result of `decompressToSharedMemory` that is not used any more. Only gzip has new memory for each result, which causes a
+ * full garbage collection for every few dozen MiB.
+ */
+export function freeDecompressed(type: CompressionType, records: Buffer): void {
+  // Smaller results can lie in Node's own pool.
+  if (type === 'gzip' && records.length > Buffer.poolSize / 2) (records.buffer as ArrayBuffer).transfer(0);
+}
+
 /** Estimates the decompressed size from the sizes that the data contain; 0 for invalid data. */
 export function estimatedBytes(type: CompressionType, data: Buffer): number {
   try {
