@@ -45,7 +45,7 @@ describe('the pool of large buffers', () => {
 
   test('frees the largest buffer when it is full', () => {
     const pool = new BufferPool(1 << 23, new SimulatedClock());
-    const taken = [4, 2, 1, 1, 1].map((mebibytes) => pool.take(mebibytes << 20));
+    const taken = [pool.take(5 << 20), pool.take(3 << 20), pool.take(1 << 20), pool.take(1 << 20)];
     for (const buffer of taken) pool.recycle(buffer);
     expect(pool.spareBytes).toBe(5 << 20);
     pool.recycle(pool.take(6 << 20));
@@ -57,6 +57,15 @@ describe('the pool of large buffers', () => {
     pool.recycle(pool.take(size));
     pool.recycle(Buffer.alloc(100_000));
     expect(pool.spareBytes).toBe(0);
+  });
+
+  test('uses a buffer of up to twice the size above 1 MiB', () => {
+    const pool = new BufferPool(1 << 26, new SimulatedClock());
+    const large = pool.take(8_400_000);
+    pool.recycle(large);
+    expect(pool.spareBytes).toBe(9 << 20);
+    expect(pool.take(4 << 20).buffer).not.toBe(large.buffer);
+    expect(pool.take((4 << 20) + 1).buffer).toBe(large.buffer);
   });
 
   test('frees buffers that were unused for 10 s, and no others', () => {

@@ -2,7 +2,9 @@ import type { Clock } from '../../base/index.ts';
 
 /** Smaller buffers come from Node's own pool. */
 const MIN_BYTES = 4 * 1024;
-const MAX_BYTES = 32 * 1024 * 1024;
+/** Larger capacities are multiples of this; powers of two would waste too much. */
+const STEP_BYTES = 1024 * 1024;
+const MAX_BYTES = 32 * STEP_BYTES;
 /** Buffers that are unused for this time are freed, ms. */
 const TRIM_INTERVAL_MS = 10_000;
 
@@ -32,16 +34,21 @@ export class BufferPool {
   /** Returns a buffer of exactly `size` bytes with arbitrary content. Return large ones with `recycle`. */
   take(size: number): Buffer {
     if (size < MIN_BYTES || size > MAX_BYTES) return Buffer.allocUnsafe(size);
-    const capacity = capacityFor(size);
-    const memory = this.#takeSpare(capacity) ?? Buffer.allocUnsafeSlow(capacity).buffer;
+    const memory = this.#takeSpare(size) ?? Buffer.allocUnsafeSlow(capacityFor(size)).buffer;
     this.#inUse.set(memory, 1);
     return Buffer.from(memory, 0, size);
   }
 
-  #takeSpare(capacity: number): ArrayBuffer | undefined {
-    const memory = this.#spare.get(capacity)?.pop();
-    if (memory !== undefined) this.#removeSpare(capacity);
-    return memory;
+  /** Returns a spare buffer of at most twice the needed capacity. */
+  #takeSpare(size: number): ArrayBuffer | undefined {
+    const least = capacityFor(size);
+    for (let capacity = least; capacity < 2 * least; capacity += STEP_BYTES) {
+      const memory = this.#spare.get(capacity)?.pop();
+      if (memory === undefined) continue;
+      this.#removeSpare(capacity);
+      return memory;
+    }
+    return undefined;
   }
 
   #removeSpare(bytes: number): void {
@@ -114,5 +121,7 @@ export class BufferPool {
   }
 }
 
-/** A power of two, so that frames of varying sizes share a few buffers. The system provides memory only for pages that are written. */
-const capacityFor = (size: number): number => 1 << (32 - Math.clz32(size - 1));
+function capacityFor(size: number): number {
+  if (size > STEP_BYTES) return Math.ceil(size / STEP_BYTES) * STEP_BYTES;
+  return 1 << (32 - Math.clz32(size - 1));
+}
