@@ -386,10 +386,7 @@ export class Connection {
   /** Responses that complete in the same turn are sent with one system call. */
   #write(chunks: readonly Buffer[], bytes: number, timing: RequestTiming | undefined, isProduce: boolean): void {
     const last = chunks.length - 1;
-    // A client that waits for each response has nothing to join it with.
-    const isAlone = last === 0 && this.#slots.length === 0 && !this.#pumping && this.#waitingSinceMs === undefined;
-    if (isAlone) this.#lastActiveMs = this.#clock.elapsed();
-    else if (!this.#corked) {
+    if (!this.#corked) {
       this.#corked = true;
       this.#socket.cork();
       nextTick(() => {
