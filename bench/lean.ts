@@ -17,7 +17,7 @@ import { hideExtraCertificates } from '../compat-tests/support/extra-certificate
 import { withRange } from './compare/tables.ts';
 import { measureWorkload, type Cost } from './lean/steps.ts';
 import { startBroker, startCheckout, startCluster, startFloor, type System } from './lean/systems.ts';
-import { MAIN, WIDE, type Workload } from './lean/workloads.ts';
+import { MAIN, WARM_UP, WIDE, type Workload } from './lean/workloads.ts';
 import { median } from './slope.ts';
 
 hideExtraCertificates();
@@ -52,6 +52,7 @@ async function onOneBroker(workloads: readonly Workload[]): Promise<void> {
   const brokers = await Promise.all(kinds.map((kind) => startBroker(kind, has('secure') ? keys.path : undefined)));
   const builds = await Promise.all(options.checkout.map((folder) => startCheckout(resolve(folder))));
   const floor = await startFloor();
+  await warmUp([...brokers, ...builds]);
   for (const workload of workloads) {
     const { setting } = workload;
     await compare(
@@ -60,6 +61,10 @@ async function onOneBroker(workloads: readonly Workload[]): Promise<void> {
     );
   }
   for (const system of [...brokers, ...builds, floor]) await system.dispose();
+}
+
+async function warmUp(systems: readonly System[]): Promise<void> {
+  for (const system of systems) for (const round of [0, 1]) await measureWorkload(system, WARM_UP, round);
 }
 
 async function compare(systems: readonly System[], workload: Workload): Promise<void> {

@@ -25,12 +25,22 @@ const LARGE = { steps: ['produce', 'consume'], partitions: 12, bytes: 1024, sett
 const SMALL = { partitions: 12, bytes: 200, setting: 'one broker' } as const;
 const clients = (count: number): string[] => ['--clients', String(count)];
 
+/** Compilers count calls, so large requests alone leave the JVM half warm even after several GB. */
+export const WARM_UP: Workload = {
+  ...SMALL,
+  name: 'warm-up',
+  steps: ['single', 'consume'],
+  partitions: 1,
+  count: 32_000,
+  flags: [...clients(8), '--fetch-bytes', '4096'],
+};
+
 export const MAIN: readonly Workload[] = [
-  { ...LARGE, name: '1 KiB', count: 1_000_000, setting: 'floor' },
-  { ...LARGE, name: '100 B', count: 3_000_000, partitions: 1, bytes: 100, setting: 'floor' },
-  { ...SMALL, name: 'records of 32 clients', steps: ['single'], count: 48_000, flags: clients(32), setting: 'floor' },
-  { ...SMALL, name: 'of 16 groups', steps: ['commits'], count: 24_000, flags: clients(16) },
-  { ...SMALL, name: 'of 8 clients', steps: ['transactions'], count: 1_600, flags: clients(8) },
+  { ...LARGE, name: '1 KiB', count: 600_000, setting: 'floor' },
+  { ...LARGE, name: '100 B', count: 2_400_000, partitions: 1, bytes: 100, setting: 'floor' },
+  { ...SMALL, name: 'records of 32 clients', steps: ['single'], count: 32_000, flags: clients(32), setting: 'floor' },
+  { ...SMALL, name: 'of 16 groups', steps: ['commits'], count: 16_000, flags: clients(16) },
+  { ...SMALL, name: 'of 8 clients', steps: ['transactions'], count: 800, flags: clients(8) },
 ];
 
 export const WIDE: readonly Workload[] = [

@@ -31,7 +31,13 @@ export {
 } from './schema.ts';
 export { getInt64, readInt64, setInt64, writeInt64 } from './int64.ts';
 export { decodeMessage, encodeMessage, encodeRareMessage, explain } from './whole-message.ts';
-export { compatibleVersion, decodeCompatible, decodeVersioned, encodeVersioned, encodeWithPrefix } from './versioned.ts';
+export {
+  compatibleVersion,
+  decodeCompatible,
+  decodeVersioned,
+  encodeVersioned,
+  encodeWithPrefix,
+} from './versioned.ts';
 export { WireError } from './wire-error.ts';
 export { Writer } from './writer.ts';
 export { entryErrors, errorResponse, isErrorCode } from './error-response.ts';

@@ -30,6 +30,7 @@ var (
 	count       = flag.Int("count", 0, "records, transactions or commits of all clients together")
 	size        = flag.Int("bytes", 100, "size of a value")
 	clients     = flag.Int("clients", 1, "clients that work at the same time")
+	fetchBytes  = flag.Int("fetch-bytes", 1<<20, "limit of a fetch for each partition")
 	codec       = flag.String("codec", "none", "compression of batches")
 	hasKeys     = flag.Bool("keys", false, "spreads each request over all partitions")
 	secure      = flag.String("secure", "", "address of a listener with TLS and SCRAM, which then gets the load")
@@ -168,7 +169,7 @@ func produce(int) func() {
 }
 
 func consume(int) func() {
-	client := connect()
+	client := connect(kgo.FetchMaxPartitionBytes(int32(*fetchBytes)))
 	check(client.Ping(ctx))
 	return func() {
 		client.AddConsumeTopics(*topic)
