@@ -64,7 +64,7 @@ function partsOf({ json, document }: ReferencedSchema): ReferencedSchema[] | und
   if (isJsonArray(json)) return json.map((each) => ({ json: each, document }));
   if (!isJsonObject(json)) return [];
   // The comparison with anything but text prints the whole value.
-  const allowed = [json.get('enum'), json.get('const')].flat();
+  const allowed = [json.get('enum'), [json.get('const')]].flat();
   if (
     UNBOUNDED.some((name) => json.has(name)) ||
     allowed.some((each) => each !== undefined && typeof each !== 'string')
