@@ -174,6 +174,16 @@ describe('rules of the topic', () => {
     expect(batch?.bytes.subarray(16).equals(before.subarray(16))).toBe(true);
   });
 
+  test.each([10, Buffer.poolSize / 2, 200_000])('gzip batches with a value of %d bytes stay readable', (bytes) => {
+    const kit = new LogFixture();
+    const log = kit.open();
+    const values = ['a'.repeat(bytes), 'b'.repeat(bytes)];
+    for (const value of values) append(log, kit.batch([value], { compressionType: 'gzip' }));
+    kit.endTurn();
+    const stored = read(log).flatMap((batch) => recordsOf(batch, { maxBytes: 1 << 20 }));
+    expect(stored.map(({ value }) => String(value))).toEqual(values);
+  });
+
   test('loaded codecs need no preparation', () => {
     const kit = new LogFixture();
     expect(kit.open(compacted).preparationFor(kit.batch(['a'], { compressionType: 'gzip' }))).toBeUndefined();
