@@ -8,6 +8,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 const PANEL = { width: 450, height: 120 };
 const BAR = { left: 110, longest: 260, height: 18, step: 24 };
 const PANELS_PER_ROW = 2;
+/** The later columns are ratios. */
+const SYSTEMS = 3;
 
 const page = readFileSync('docs/reference/benchmarks.md', 'utf8');
 const [[, ...brokers] = [], , ...rows] = (/(?:^\|.*\n)+/m.exec(page)?.[0] ?? '')
@@ -31,9 +33,9 @@ writeFileSync(
   ].join('\n'),
 );
 
-/** A cell begins with its median, which is followed by its range. */
+/** A cell begins with its median, which is followed by details in brackets. Only the last system may lack a figure. */
 function drawPanel([title, ...cells]: readonly string[], at: number): string[] {
-  const medians = cells.map((cell) => cell.split(' ')[0] ?? '');
+  const medians = cells.slice(0, SYSTEMS).flatMap((cell) => /^\S+/.exec(cell)?.[0] ?? []);
   const values = medians.map((median) => Number(median.replaceAll(',', '')));
   const bars = values.map((value, i) => {
     const width = Math.max(1, Math.round((value / Math.max(...values)) * BAR.longest));
@@ -45,7 +47,7 @@ function drawPanel([title, ...cells]: readonly string[], at: number): string[] {
   });
   return [
     `<g transform="translate(${(at % PANELS_PER_ROW) * PANEL.width} ${Math.floor(at / PANELS_PER_ROW) * PANEL.height})">`,
-    `<text x="16" y="28" font-weight="bold">${title}</text>`,
+    `<text x="16" y="28" font-weight="bold">${title}: CPU µs</text>`,
     ...bars,
     '</g>',
   ];
