@@ -35,6 +35,7 @@ export const definitionOf = (type: Type): Definition => definitions.get(type) ??
 
 /** Elements such as null take no bytes, so a record may have this many more elements than bytes. */
 const MAX_EMPTY_ELEMENTS = 10_000;
+export const maxElementsIn = (bytes: number): number => bytes + MAX_EMPTY_ELEMENTS;
 let elementsLeft = 0;
 
 /** An element of an array or map. avsc trusts their count, so a few damaged bytes would make it read billions. */
@@ -54,8 +55,12 @@ export function elementTypeOf(collection: Type): Type {
   return ((itemsType ?? valuesType) as Element).underlyingType;
 }
 
-export function readBinary(type: Type, payload: Buffer): unknown {
-  elementsLeft = payload.length + MAX_EMPTY_ELEMENTS;
+/** Decoding text takes most of the time of a record, and a check accepts any bytes as text. */
+let skipsText = false;
+
+export function readBinary(type: Type, payload: Buffer, isCheck = false): unknown {
+  skipsText = isCheck;
+  elementsLeft = maxElementsIn(payload.length);
   return type.fromBuffer(payload);
 }
 
@@ -70,9 +75,9 @@ export function writeBinary(type: Type, value: unknown): Uint8Array {
 /** Like `readBinary`, but the error names the field. */
 export function checkBinary(type: Type, payload: Buffer): void {
   try {
-    readBinary(type, payload);
+    readBinary(type, payload, true);
   } catch (error) {
-    elementsLeft = payload.length + MAX_EMPTY_ELEMENTS;
+    elementsLeft = maxElementsIn(payload.length);
     const left = payload.length - skip(type, payload, 0);
     throw left > 0 ? new Error(`${counted(left, 'byte')} after the last field`) : error;
   }
@@ -110,6 +115,7 @@ interface Tap {
   readBytes(): Buffer;
   /** Undefined after the end of the bytes. */
   readString(): string | undefined;
+  skipString(): void;
   readLong(): number;
   writeLong(long: number): void;
 }
@@ -136,6 +142,10 @@ class Long extends avsc.types.LongType {
 }
 
 function readText(tap: Tap): string {
+  if (skipsText) {
+    tap.skipString();
+    return '';
+  }
   const start = tap.pos;
   const text = tap.readString() ?? '';
   if (!text.includes('\ufffd')) return text;
