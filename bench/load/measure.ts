@@ -50,7 +50,8 @@ export class Meter {
   stop(): Figures {
     const seconds = (performance.now() - this.#startMs) / 1000;
     const cpu = this.#pid === undefined ? NaN : cpuSeconds(this.#pid) - this.#cpuBefore;
-    const [requests, bytes] = [this.#requests, this.#bytes];
+    const requests = this.#requests;
+    const bytes = this.#bytes;
     const percentile = (share: number): number => this.#latency.percentile(share) / 1000;
     return {
       seconds,

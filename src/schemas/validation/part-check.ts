@@ -113,7 +113,8 @@ export class PartCheck {
   #versionsOf(id: number | string): readonly Version[] {
     let versions = this.#versions.get(id);
     if (versions === undefined) {
-      const [state, { context, name }] = [this.#state, parseSubject(this.#subject)];
+      const state = this.#state;
+      const { context, name } = parseSubject(this.#subject);
       // As for Confluent's deserializers, the subject of the topic can select another context than the default one.
       const numbers = typeof id === 'number' ? [id] : state.contexts.flatMap((each) => state.idOf(each, id) ?? []);
       const found = (this.rule.strategy === 'topic' ? numbers : [])

@@ -61,7 +61,8 @@ const MAX_MESSAGE_LENGTH = 1_000;
 
 /** Adds the name of a field to the message of an error. A long path loses its middle. */
 export function withField(name: string | number, error: unknown): Error {
-  const [text, half] = [`${name}: ${(error as Error).message}`, MAX_MESSAGE_LENGTH / 2];
+  const text = `${name}: ${(error as Error).message}`;
+  const half = MAX_MESSAGE_LENGTH / 2;
   (error as Error).message =
     text.length > MAX_MESSAGE_LENGTH ? `${text.slice(0, half - 1)}…${text.slice(-half)}` : text;
   return error as Error;
