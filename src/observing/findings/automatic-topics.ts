@@ -1,14 +1,14 @@
 /** `accidental-topic`. */
 import type { Topic } from '../../metadata/index.ts';
 import { CreateTopics, ShareFetch } from '../../wire/messages/index.ts';
-import { isMisspelt } from '../traffic/wrong-topic.ts';
+import { misspellingsIn } from '../traffic/wrong-topic.ts';
 import type { Exchange } from '../traffic/exchange.ts';
 import type { Check, CheckContext } from './check.ts';
 import type { SeenRequest } from '../traffic/clients.ts';
 import { FIXES } from './fixes.ts';
 import type { Report } from './report.ts';
 
-/** Each is compared with all topics. */
+/** Each keeps the request that has created it. */
 const MAX_TOPICS = 1_000;
 
 export class AutomaticTopics implements Check {
@@ -64,14 +64,15 @@ export class AutomaticTopics implements Check {
       return { topic, isRead: readIds.has(topic.id) || this.#sharedIds.has(topic.id), isWritten };
     };
     const uses = stored.topics().map(useOf);
+    const misspellingsOf = misspellingsIn(uses.map(({ topic }) => topic.name));
     const reported = new Set<Use>();
     for (const use of uses) {
       const { topic, isRead, isWritten } = use;
       const request = this.#created.get(topic.id);
       if (request === undefined || isRead === isWritten) continue;
-      const other = uses.find(
-        (each) => each !== use && completes(each, use) && isMisspelt(topic.name, each.topic.name),
-      );
+      const other = misspellingsOf(topic.name)
+        .map((at) => uses[at] as Use)
+        .find((each) => each !== use && completes(each, use));
       if (other === undefined || reported.has(other) || !(isSelected(use) || isSelected(other))) continue;
       if (isWritten === undefined) {
         report.blind('accidental-topic', `${topic.name} could not be read`);

@@ -64,6 +64,22 @@ export function isMisspelt(one: string, other: string): boolean {
   return differing.length === 1 && differing[0] === true;
 }
 
+/** Two names that pass `isMisspelt` share one of these keys: all their letters, or all their words but one. */
+function keysOf(name: string): string[] {
+  const words = wordsOf(name);
+  return [words.join(''), ...words.flatMap((word, at) => (/\d/.test(word) ? [] : words.with(at, '*').join(' ')))];
+}
+
+/** Returns a function that gives the indexes of the names that pass `isMisspelt` with its argument, without comparing all of them. */
+export function misspellingsIn(names: readonly string[]): (name: string) => number[] {
+  const indexes = new Map<string, number[]>();
+  for (const [at, name] of names.entries()) for (const key of keysOf(name)) indexes.getOrInsert(key, []).push(at);
+  return (name) =>
+    [...new Set(keysOf(name).flatMap((key) => indexes.get(key) ?? []))]
+      .filter((at) => isMisspelt(name, names[at] ?? ''))
+      .sort((one, other) => one - other);
+}
+
 /** Whether two different words differ by exchanged neighbours, or by one added or replaced letter. */
 function isSlip(one: string, other: string): boolean {
   if (one.length < other.length) return isSlip(other, one);
