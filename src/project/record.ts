@@ -54,7 +54,7 @@ export interface ProjectService {
   readonly secureFolder?: string | undefined;
   /** With `--containers`: those that lead Testcontainers to the Docker API of the project. */
   readonly containerVariables?: NodeJS.ProcessEnv | undefined;
-  /** Whether the broker runs only because `--containers` needs a project's process. */
+  /** Whether the user has asked only for containers, so that `ottla status --env` leaves out the broker's addresses. */
   readonly isOnlyForContainers?: boolean;
   /** One listener of each broker. */
   readonly brokers: readonly (Address & { readonly hasTls: boolean })[];

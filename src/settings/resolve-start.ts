@@ -6,6 +6,7 @@ import { isVerbose } from '../process/index.ts';
 import type { Contents } from '../contents-format/index.ts';
 import { clusterOf, originsOf, withCluster, withoutSignIn } from './cluster-settings.ts';
 import {
+  DEFAULT_DATA_DIR,
   LOCAL_CONTROL,
   wordsOf,
   type Caller,
@@ -13,6 +14,7 @@ import {
   type StartFlags,
   type StartOptions,
 } from './start-options.ts';
+import { isAccessible } from './folders.ts';
 import { isOnlyForContainers } from './own-broker.ts';
 import { configKey, refuseBeyondRepository, repositorySettingsOf } from './repository-rights.ts';
 import { PrivateFolder } from '../base/index.ts';
@@ -59,7 +61,9 @@ export function resolveStart(
   ]);
   const options = withMode(
     {
-      ...(caller === 'start' && isOnlyForContainers(given) && { port: 0, memory: true as const }),
+      // A broker in memory would hide the records of an earlier start.
+      ...(caller === 'start' &&
+        isOnlyForContainers(given) && { port: 0, ...(!isAccessible(DEFAULT_DATA_DIR) && { memory: true as const }) }),
       ...given,
       ...(given.configOnce && { config: new Map([...(given.config ?? []), ...given.configOnce]) }),
       ...(addsRegistry && { schemaRegistry: true, schemaRegistryPort: 0 }),

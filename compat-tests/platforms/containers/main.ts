@@ -553,12 +553,23 @@ const checks: Record<string, () => Promise<void> | void> = {
       execFileSync(process.execPath, [OTTLA, ...words], { cwd, env, encoding: 'utf8' });
     try {
       assert.doesNotMatch(ottla('start', '-d', '--containers'), /:(9092|8081|9021|9404)\b/);
-      ottla('restart');
+      assert.throws(() => ottla('restart'), /a restart would lose the data in memory/);
       assert.match(
         ottla('status', '--env'),
         /^(export (DOCKER_HOST|OTTLA_CONTAINERS|TESTCONTAINERS_\w+)=.*\n|unset .*\n)+$/,
       );
       assert.deepEqual(readdirSync(cwd), []);
+    } finally {
+      ottla('stop');
+    }
+  },
+  'a start for containers alone keeps the topics of an earlier start'() {
+    const cwd = mkdtempSync(join(home, 'project-'));
+    const ottla = (line: string): string =>
+      execFileSync(process.execPath, [OTTLA, ...line.split(' ')], { cwd, env, encoding: 'utf8' });
+    try {
+      for (const line of ['start -d --port 0', 'topics create orders', 'stop', 'start -d --containers']) ottla(line);
+      assert.match(ottla('topics'), /orders/);
     } finally {
       ottla('stop');
     }

@@ -18,7 +18,7 @@ const ANEW = 'run `ottla stop`, and then `ottla start -d` with its flags';
 /** Why the call of the last start cannot be repeated. */
 function obstacleOf({ call, service, dataFolders, isDetached }: ProjectRecord, isRunning: boolean): string | undefined {
   if (isRunning && !isDetached) return 'the broker runs in the foreground: stop and start it in its terminal';
-  if (isRunning && service !== undefined && dataFolders.length === 0 && service.isOnlyForContainers !== true)
+  if (isRunning && service !== undefined && dataFolders.length === 0)
     return `a restart would lose the data in memory. To begin anew, ${ANEW}`;
   if (call?.words === undefined)
     return `Ottla has not stored the flags of the last start, as it does if one has a secret: ${ANEW}`;
