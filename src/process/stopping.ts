@@ -1,8 +1,8 @@
-import { constants } from 'node:os';
 import { SpareFiles, systemClock, type Logger } from '../base/index.ts';
 import type { Broker } from '../broker/index.ts';
 import { failureLines, printError } from './print-error.ts';
 import { isUnderNohup, onPackageManagerEnded } from './launcher.ts';
+import { signalExitCode } from './signal-exit-code.ts';
 import type { UserCommand } from './user-command.ts';
 
 const EXIT_FAILED = 1;
@@ -132,7 +132,7 @@ export class Stopping {
     }
     this.#requestedAtMs = now;
     // The broker has not started yet, so no data was acknowledged.
-    if (this.#broker === undefined) process.exit(128 + constants.signals[signal]);
+    if (this.#broker === undefined) process.exit(signalExitCode(signal));
     this.#logger.info(message);
     this.#close(this.#broker).then(
       () => this.#exit(signal),
@@ -152,7 +152,7 @@ export class Stopping {
 
   #exit(signal: NodeJS.Signals): void {
     if (this.#hasFailed) process.exit(EXIT_FAILED);
-    if (signal !== 'SIGHUP') process.exit(this.#awaitsCommand ? 128 + constants.signals[signal] : 0);
+    if (signal !== 'SIGHUP') process.exit(this.#awaitsCommand ? signalExitCode(signal) : 0);
     this.#cleanUp?.();
     // At a normal exit, Node aborts if its terminal is closed.
     process.removeAllListeners(signal);

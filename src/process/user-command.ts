@@ -1,14 +1,14 @@
 /** The command of `ottla run` or `ottla hunt`, as a child process. */
 import type { ChildProcess, StdioOptions } from 'node:child_process';
-import { constants } from 'node:os';
 import { isatty } from 'node:tty';
 // On Windows, `npm` and `mvn` are batch files, which Node neither finds nor runs without a shell and its quoting.
 import { spawn } from 'cross-spawn';
 import { systemProcesses } from '../base/index.ts';
 import { printError } from './print-error.ts';
+import { signalExitCode } from './signal-exit-code.ts';
 
 /** As in a shell. */
-const EXIT = { notExecutable: 126, notFound: 127, bySignal: 128 } as const;
+const EXIT = { notExecutable: 126, notFound: 127 } as const;
 /** The time between the guard's SIGTERM and its SIGKILL. */
 const GRACE_S = 2;
 
@@ -71,7 +71,7 @@ export class UserCommand {
       this.#child.once('exit', (code, signal) => {
         if (this.#hasGroup && !this.#isTerminated) this.signal('SIGTERM');
         guard?.kill('SIGKILL');
-        resolve(signal === null ? (code ?? 1) : EXIT.bySignal + constants.signals[signal]);
+        resolve(signal === null ? (code ?? 1) : signalExitCode(signal));
       });
     });
   }

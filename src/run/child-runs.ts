@@ -1,8 +1,7 @@
 /** Each run of a matrix or of `--repeat` has a process of its own, so that it leaves nothing to the next run. */
 import { once } from 'node:events';
-import { constants } from 'node:os';
 import { readStart, type TestKit } from '../launch/index.ts';
-import { exitOnUserError, UserCommand } from '../process/index.ts';
+import { signalExitCode, exitOnUserError, UserCommand } from '../process/index.ts';
 import type { Cell, StartFlags } from '../settings/index.ts';
 import { runOnce } from './run-once.ts';
 
@@ -42,7 +41,7 @@ export class ChildRuns {
 
   /** The exit code for the received signal, as in a shell. */
   get signalCode(): number | undefined {
-    return this.received && 128 + constants.signals[this.received];
+    return this.received && signalExitCode(this.received);
   }
 
   async run(request: RunRequest): Promise<RunResult> {

@@ -1,7 +1,5 @@
 import type { Command, Option } from 'commander';
 
-const isPlainObject = (value: unknown): value is Record<string, unknown> => value?.constructor === Object;
-
 /** The flags of `start` and `run` that `--matrix` has as axes. */
 export const isAxis = (option: Option): boolean => /^(as|brokers|sign-in)$/.test(option.name());
 
@@ -38,9 +36,9 @@ function includesAll(value: unknown, earlier: unknown): boolean {
   if (Array.isArray(value) && Array.isArray(earlier)) return new Set(value).isSupersetOf(new Set(earlier));
   if (value instanceof Map) return true;
   return (
-    isPlainObject(value) &&
-    isPlainObject(earlier) &&
-    Object.entries(earlier).every(([name, each]) => value[name] === each)
+    value instanceof Object &&
+    earlier instanceof Object &&
+    Object.entries(earlier).every(([name, each]) => Reflect.get(value, name) === each)
   );
 }
 

@@ -250,7 +250,6 @@ class Container {
     if (answer === undefined) return this.#unknown('result', `needs the result of ${name}, which Ottla cannot run`);
     if (answer.isServer === true && this.#jobs.fill(true).length === 0) return this.#stay();
     const { status, stderr = '' } = answer;
-
     const stdout =
       answer.stdout ??
       (isDropped ? '' : undefined) ??
