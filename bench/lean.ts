@@ -1,6 +1,6 @@
 /**
  * Compares the rate and the CPU time of Ottla with those of Apache Kafka, under clients that need little CPU time themselves. The systems
- * take turns at each workload, after rounds of warm-up. Needs Go, Java, Maven, kcat and openssl, and `npm run build` before.
+ * take short turns at each workload, after rounds of warm-up. Needs Go, Java, Maven, kcat and openssl, and `npm run build` before.
  *
  *   node bench/lean.ts [--wide] [--only PATTERN] [--rounds 5] [--warm-up 2] [--checkout FOLDER] [--without-apache]
  *
@@ -64,18 +64,17 @@ async function onOneBroker(workloads: readonly Workload[]): Promise<void> {
 }
 
 async function warmUp(systems: readonly System[]): Promise<void> {
-  for (const system of systems) for (const round of [0, 1]) await measureWorkload(system, WARM_UP, round);
+  for (const round of [0, 1]) await measureWorkload(systems, WARM_UP, round);
 }
 
 async function compare(systems: readonly System[], workload: Workload): Promise<void> {
   const rows = new Map<string, Map<string, Cost[]>>();
   const warmUps = Number(options['warm-up']);
   for (let round = 0; round < warmUps + Number(options.rounds); round++)
-    // Every second round runs in reverse order, so that a system does not always follow the same other one.
-    for (const system of round % 2 === 0 ? systems : systems.toReversed())
-      for (const [step, cost] of await measureWorkload(system, workload, round)) {
-        const costs = rows.getOrInsert(step, new Map()).getOrInsert(system.name, []);
-        console.error(`# round ${round + 1}: ${step}, ${system.name}: ${JSON.stringify(cost, rounded)}`);
+    for (const [step, bySystem] of await measureWorkload(systems, workload, round))
+      for (const [{ name }, cost] of bySystem) {
+        const costs = rows.getOrInsert(step, new Map()).getOrInsert(name, []);
+        console.error(`# round ${round + 1}: ${step}, ${name}: ${JSON.stringify(cost, rounded)}`);
         if (round >= warmUps) costs.push(cost);
       }
   for (const [step, bySystem] of rows) print(step, bySystem);

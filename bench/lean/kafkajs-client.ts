@@ -1,4 +1,4 @@
-/** Produces or consumes with kafkajs. It has the flags and the lines "ready" and "done" of bench/go/lean. */
+/** Produces or consumes with kafkajs. It has the flags and the line "ready" of bench/go/lean. */
 import { once } from 'node:events';
 import { parseArgs } from 'node:util';
 import kafkajs from 'kafkajs';
@@ -41,5 +41,4 @@ const work = await (positionals[0] === 'produce' ? producing() : consuming());
 console.log('ready');
 await once(process.stdin, 'data');
 await work();
-console.log('done');
 process.exit();

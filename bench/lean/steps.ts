@@ -1,4 +1,4 @@
-/** Runs the steps of a workload on one system, and measures each. */
+/** Runs the steps of a workload on several systems, and measures each. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync, rmSync, writeSync } from 'node:fs';
@@ -6,10 +6,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { killAtExit } from '../../compat-tests/support/children.ts';
 import { compiledGo } from '../../compat-tests/support/toolchain.ts';
 import { cpuTime, type CpuTime } from '../load/measure.ts';
 import { createTopics, deleteTopic } from '../load/topic.ts';
 import type { System } from './systems.ts';
+import { runInTurns, type Work } from './turns.ts';
 import type { Workload } from './workloads.ts';
 
 /** Times are in µs for each record, transaction or commit. */
@@ -18,7 +20,7 @@ export interface Cost extends CpuTime {
 }
 
 /** Clients retry without end if a broker has failed. */
-const STEP_TIMEOUT_MS = 60_000;
+const STEP_TIMEOUT_MS = 120_000;
 const IDLE_MS = 100;
 const MAX_IDLE_WAITS = 10;
 const MIB = 1024 * 1024;
@@ -29,10 +31,11 @@ function commandOf(system: System, workload: Workload, step: string, topic: stri
   const { partitions, count, bytes, client, flags = [], setting } = workload;
   const brokers = `127.0.0.1:${system.port}`;
   if (client === 'librdkafka') {
-    const kcat = `kcat -q -b ${brokers} -t ${topic}`;
-    const produce = `yes ${'x'.repeat(bytes)} | head -n ${count} | ${kcat} -P`;
+    // With `exec`, the signals of `runInTurns` reach kcat.
+    const kcat = `exec kcat -q -b ${brokers} -t ${topic}`;
+    const produce = `${kcat} -P < <(yes ${'x'.repeat(bytes)} | head -n ${count})`;
     const work = step === 'produce' ? produce : `${kcat} -C -o beginning -c ${count} -f ''`;
-    return ['sh', '-c', `echo ready && read line && ${work} && echo done`];
+    return ['bash', '-c', `echo ready && read line && ${work}`];
   }
   const usual = Object.entries({ brokers, topic, partitions, count, bytes }).map(
     ([name, value]) => `--${name}=${value}`,
@@ -73,45 +76,75 @@ function touchFreePages(bytes: number): void {
   closeSync(file);
 }
 
-async function measureStep(system: System, workload: Workload, step: string, topic: string): Promise<Cost> {
-  const [program, ...args] = commandOf(system, workload, step, topic);
-  const client = spawn(program, args, { stdio: ['pipe', 'pipe', 'inherit'], timeout: STEP_TIMEOUT_MS });
-  const closed = once(client, 'close');
-  const lines = createInterface(client.stdout)[Symbol.asyncIterator]();
-  const expect = async (line: string): Promise<void> => {
-    if ((await lines.next()).value !== line) throw new Error(`${step} ${workload.name} failed on ${system.name}`);
+/** Starts the client, and waits for the end of its set-up. The work adds the CPU time of the system to `used`. */
+async function prepareStep(
+  system: System,
+  command: readonly [string, ...string[]],
+  used: Map<System, CpuTime>,
+): Promise<Work> {
+  const [program, ...args] = command;
+  const client = killAtExit(
+    spawn(program, args, { stdio: ['pipe', 'pipe', 'inherit'], timeout: STEP_TIMEOUT_MS, killSignal: 'SIGKILL' }),
+  );
+  const exited = once(client, 'exit');
+  const failure = new Error(`${command.join(' ')} failed on ${system.name}`);
+  if ((await createInterface(client.stdout)[Symbol.asyncIterator]().next()).value !== 'ready') throw failure;
+  return {
+    pids: [...system.pids, client.pid as number],
+    async run() {
+      const before = cpuTimeOf(system);
+      client.stdin.end('\n');
+      if ((await exited)[0] !== 0) throw failure;
+      const { user, kernel } = cpuTimeOf(system);
+      used.set(system, { user: user - before.user, kernel: kernel - before.kernel });
+    },
   };
-  await expect('ready');
-  await untilIdle(system);
-  const replicas = workload.setting === 'three brokers' ? 3 : 1;
-  // The client's own memory takes some of the pages.
-  touchFreePages(256 * MIB + (step === 'produce' ? replicas * workload.count * workload.bytes : 0));
-  const before = cpuTimeOf(system);
-  const startMs = performance.now();
-  client.stdin.end('\n');
-  await expect('done');
-  const seconds = (performance.now() - startMs) / 1000;
-  const { user, kernel } = cpuTimeOf(system);
-  await closed;
-  const scale = 1e6 / workload.count;
-  return { elapsed: seconds * scale, user: (user - before.user) * scale, kernel: (kernel - before.kernel) * scale };
 }
 
-/** Returns the cost of each step by its name. */
-export async function measureWorkload(system: System, workload: Workload, round: number): Promise<Map<string, Cost>> {
-  const { name, partitions, steps, setting, keepsTopic = false } = workload;
-  const target = { host: '127.0.0.1', port: system.port };
+async function measureStep(
+  systems: readonly System[],
+  workload: Workload,
+  step: string,
+  topic: string,
+): Promise<Map<System, Cost>> {
+  const { count, bytes } = workload;
+  const used = new Map<System, CpuTime>();
+  const works = await Promise.all(
+    systems.map((system) => prepareStep(system, commandOf(system, workload, step, topic), used)),
+  );
+  await Promise.all(systems.map(untilIdle));
+  // The client's own memory takes some of the pages.
+  touchFreePages(systems.length * (128 * MIB + (step === 'produce' ? replicasOf(workload) * count * bytes : 0)));
+  const seconds = await runInTurns(works);
+  const scale = 1e6 / count;
+  return new Map(
+    systems.map((system, at) => {
+      const { user, kernel } = used.get(system) as CpuTime;
+      return [system, { elapsed: (seconds[at] as number) * scale, user: user * scale, kernel: kernel * scale }];
+    }),
+  );
+}
+
+const replicasOf = ({ setting }: Workload): number => (setting === 'three brokers' ? 3 : 1);
+
+/** Returns the costs of each step by its name. */
+export async function measureWorkload(
+  systems: readonly System[],
+  workload: Workload,
+  round: number,
+): Promise<Map<string, Map<System, Cost>>> {
+  const { name, partitions, steps, keepsTopic = false } = workload;
+  const targets = systems.map(({ port }) => ({ host: '127.0.0.1', port }));
   const topic = `${name.replaceAll(/\W+/g, '-')}-${keepsTopic ? 0 : round}`;
-  // Otherwise this system would pay for the dirty pages of the one before it.
+  // Otherwise this round would pay for the dirty pages of the one before it.
   execFileSync('sync', ['--file-system', tmpdir()]);
-  const replicationFactor = setting === 'three brokers' ? 3 : 1;
-  await createTopics(target, [
-    { name: topic, partitions, replicationFactor, configs: { 'file.delete.delay.ms': '0' } },
-  ]);
-  await untilIdle(system);
-  const costs = new Map<string, Cost>();
-  for (const step of steps) costs.set(`${step} ${name}`, await measureStep(system, workload, step, topic));
-  if (!keepsTopic) await deleteTopic(target, topic);
-  await untilIdle(system);
+  const configs = { 'file.delete.delay.ms': '0' };
+  const topics = [{ name: topic, partitions, replicationFactor: replicasOf(workload), configs }];
+  await Promise.all(targets.map((target) => createTopics(target, topics)));
+  await Promise.all(systems.map(untilIdle));
+  const costs = new Map<string, Map<System, Cost>>();
+  for (const step of steps) costs.set(`${step} ${name}`, await measureStep(systems, workload, step, topic));
+  if (!keepsTopic) await Promise.all(targets.map((target) => deleteTopic(target, topic)));
+  await Promise.all(systems.map(untilIdle));
   return costs;
 }

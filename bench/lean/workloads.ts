@@ -36,7 +36,7 @@ export const WARM_UP: Workload = {
 };
 
 export const MAIN: readonly Workload[] = [
-  { ...LARGE, name: '1 KiB', count: 600_000, setting: 'floor' },
+  { ...LARGE, name: '1 KiB', count: 400_000, setting: 'floor' },
   { ...LARGE, name: '100 B', count: 2_400_000, partitions: 1, bytes: 100, setting: 'floor' },
   { ...SMALL, name: 'records of 32 clients', steps: ['single'], count: 32_000, flags: clients(32), setting: 'floor' },
   { ...SMALL, name: 'of 16 groups', steps: ['commits'], count: 16_000, flags: clients(16) },

@@ -1,5 +1,5 @@
 // Sends one workload of bench/lean.ts with franz-go, which needs so little CPU time that the broker decides the rate.
-// It prints "ready" after its set-up, waits for a line of input, does the work, and prints "done".
+// It prints "ready" after its set-up, waits for a line of input, does the work, and exits.
 package main
 
 import (
@@ -73,7 +73,6 @@ func main() {
 	_, err := bufio.NewReader(os.Stdin).ReadString('\n')
 	check(err)
 	forEachClient(func(id int) { work[id]() })
-	fmt.Println("done")
 }
 
 func forEachClient(do func(id int)) {
