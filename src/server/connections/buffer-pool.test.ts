@@ -43,13 +43,13 @@ describe('the pool of large buffers', () => {
     expect(pool.spareBytes).toBe(8 * 131_072);
   });
 
-  test('frees the largest buffer when it is full', () => {
+  test('frees the buffers that were returned first when it is full, whatever their size', () => {
     const pool = new BufferPool(1 << 23, new SimulatedClock());
-    const taken = [pool.take(5 << 20), pool.take(3 << 20), pool.take(1 << 20), pool.take(1 << 20)];
+    const taken = [pool.take(1 << 20), pool.take(3 << 20), pool.take(2 << 20), pool.take(5 << 20)];
     for (const buffer of taken) pool.recycle(buffer);
-    expect(pool.spareBytes).toBe(5 << 20);
-    pool.recycle(pool.take(6 << 20));
-    expect(pool.spareBytes).toBe(5 << 20);
+    expect(pool.spareBytes).toBe(7 << 20);
+    expect(pool.take(5 << 20).buffer).toBe(taken[3]?.buffer);
+    expect(pool.take(2 << 20).buffer).toBe(taken[2]?.buffer);
   });
 
   test.each([10, 33 << 20])('a buffer of %d bytes is not pooled', (size) => {

@@ -12,13 +12,15 @@ const TRIM_INTERVAL_MS = 10_000;
 export class BufferPool {
   readonly #maxBytes: number;
   readonly #clock: Pick<Clock, 'after'>;
-  /** By capacity. */
+  /** By capacity, in the order of their return. */
   readonly #spare = new Map<number, ArrayBuffer[]>();
+  /** All spare buffers in the order of their return, each with the value of `#trims` at that time. */
+  readonly #returned = new Map<ArrayBuffer, number>();
   /** Number of users of each buffer in use. */
   readonly #inUse = new WeakMap<ArrayBufferLike, number>();
   #spareBytes = 0;
-  /** Lowest number of spare bytes since the last trim. */
-  #unusedBytes = 0;
+  /** Number of trims that were scheduled. */
+  #trims = 0;
   #isTrimScheduled = false;
 
   /** @param maxBytes limit for unused buffers */
@@ -45,15 +47,15 @@ export class BufferPool {
     for (let capacity = least; capacity < 2 * least; capacity += STEP_BYTES) {
       const memory = this.#spare.get(capacity)?.pop();
       if (memory === undefined) continue;
-      this.#removeSpare(capacity);
+      this.#removeSpare(memory);
       return memory;
     }
     return undefined;
   }
 
-  #removeSpare(bytes: number): void {
-    this.#spareBytes -= bytes;
-    if (this.#spareBytes < this.#unusedBytes) this.#unusedBytes = this.#spareBytes;
+  #removeSpare(memory: ArrayBuffer): void {
+    this.#returned.delete(memory);
+    this.#spareBytes -= memory.byteLength;
   }
 
   /** Adds a user of `part`. Each user must call `recycle`. */
@@ -78,46 +80,30 @@ export class BufferPool {
       return;
     }
     this.#inUse.delete(memory);
-    const capacity = memory.byteLength;
-    while (this.#spareBytes + capacity > this.#maxBytes) {
-      if (!this.#freeLargerThan(capacity)) return;
-    }
-    let same = this.#spare.get(capacity);
-    if (same === undefined) this.#spare.set(capacity, (same = []));
-    same.push(memory);
-    this.#spareBytes += capacity;
+    this.#spare.getOrInsertComputed(memory.byteLength, () => []).push(memory);
+    this.#returned.set(memory, this.#trims);
+    this.#spareBytes += memory.byteLength;
+    if (this.#spareBytes > this.#maxBytes) this.#freeOldestWhile(() => this.#spareBytes > this.#maxBytes);
     this.#scheduleTrim();
   }
 
-  /** Frees the largest spare buffer to make room for smaller ones. */
-  #freeLargerThan(least: number): boolean {
-    const largest = Math.max(...[...this.#spare].map(([capacity, { length }]) => (length > 0 ? capacity : 0)));
-    if (largest <= least) return false;
-    this.#spare.get(largest)?.pop();
-    this.#removeSpare(largest);
-    return true;
+  #freeOldestWhile(mustFree: (trims: number) => boolean): void {
+    for (const [memory, trims] of this.#returned) {
+      if (!mustFree(trims)) return;
+      this.#spare.get(memory.byteLength)?.shift();
+      this.#removeSpare(memory);
+    }
   }
 
   #scheduleTrim(): void {
     if (this.#isTrimScheduled) return;
     this.#isTrimScheduled = true;
-    this.#unusedBytes = this.#spareBytes;
+    const trims = ++this.#trims;
     this.#clock.after(TRIM_INTERVAL_MS, () => {
       this.#isTrimScheduled = false;
-      this.#free(this.#unusedBytes);
+      this.#freeOldestWhile((returnedAt) => returnedAt < trims);
       if (this.#spareBytes > 0) this.#scheduleTrim();
     });
-  }
-
-  /** Frees up to `bytes`, the largest buffers first. */
-  #free(bytes: number): void {
-    let left = bytes;
-    for (const capacity of [...this.#spare.keys()].sort((a, b) => b - a)) {
-      const same = this.#spare.get(capacity) ?? [];
-      const freed = same.splice(0, Math.floor(left / capacity)).length * capacity;
-      left -= freed;
-      this.#removeSpare(freed);
-    }
   }
 }
 

@@ -76,17 +76,21 @@ describe('FrameAssembler', () => {
   });
 
   test.each([
+    { earlier: 12 << 20, allocated: 24 << 20 },
     { earlier: 2 << 20, allocated: 16 << 20 },
     { earlier: 1 << 20, allocated: 1 << 20 },
-  ])('allocates $allocated bytes for a size that follows a frame of $earlier bytes', ({ earlier, allocated }) => {
-    const into = assembler(100 << 20);
-    receive(into, framed(Buffer.alloc(earlier)), [65_536]);
-    const head = Buffer.alloc(4);
-    head.writeInt32BE(100 << 20);
-    into.push(head);
-    expect(into.next()).toBeUndefined();
-    expect(into.target?.length).toBe(allocated);
-  });
+  ])(
+    'allocates $allocated bytes for a size that follows a frame of $earlier bytes and a small one',
+    ({ earlier, allocated }) => {
+      const into = assembler(100 << 20);
+      for (const bytes of [earlier, 10]) receive(into, framed(Buffer.alloc(bytes)), [65_536]);
+      const head = Buffer.alloc(4);
+      head.writeInt32BE(100 << 20);
+      into.push(head);
+      expect(into.next()).toBeUndefined();
+      expect(into.target?.length).toBe(allocated);
+    },
+  );
 
   test.each([3, 40_000])('peekApiKey returns the api key of a frame of %d bytes before next()', (size) => {
     const into = assembler(1 << 20);

@@ -71,7 +71,7 @@ export class FrameAssembler {
   /** Buffer of a partly received frame, and the number of received bytes. */
   #memory: Buffer | undefined;
   #filled = 0;
-  /** A connection that has sent a large frame gets the memory for the next one at once, which saves a copy. */
+  /** A connection that has sent a large frame gets the memory for later ones at once, which saves a copy. */
   #trustedBytes = TRUSTED_BYTES;
 
   /**
@@ -149,7 +149,8 @@ export class FrameAssembler {
       frame = this.#pool.take(this.#sizeBytes);
       this.#chunk.copy(frame, 0, this.#at, (this.#at += this.#sizeBytes));
     }
-    this.#trustedBytes = frame.length > TRUSTED_BYTES ? LEAST_GROWTH_BYTES : TRUSTED_BYTES;
+    if (frame.length > TRUSTED_BYTES)
+      this.#trustedBytes = Math.max(this.#trustedBytes, LEAST_GROWTH_BYTES, 2 * frame.length);
     this.#memory = undefined;
     this.#filled = 0;
     this.#sizeBytes = -1;
