@@ -34,7 +34,7 @@ export type GroupsMachine = SlicedMachine<Groups, GroupsSoftState, GroupRequest,
  */
 export function groupsMachine(config: GroupsConfig, environment: GroupsEnvironment): GroupsMachine {
   const outcome = (step: Step): Outcome<GroupReply, GroupRecord, never, GroupEvent> => {
-    const events = [...step.soft.events.splice(0), ...modernGroupEvents(step)];
+    const events = step.soft.events.splice(0).concat(modernGroupEvents(step));
     for (const event of events) step.soft.commits.changed(event, step.elapsed);
     return { records: step.records, replies: step.replies, events, wakeAt: step.soft.deadlines.next() ?? Infinity };
   };
@@ -51,11 +51,13 @@ export function groupsMachine(config: GroupsConfig, environment: GroupsEnvironme
 
     *handling(hard, soft, input, moment) {
       const step = new Step({ config, environment, hard, soft, moment }, kindOf);
-      const isExpiryDue = yield* handleDue(step, { isTick: input.kind === 'tick' });
+      const isAnyDue = (soft.deadlines.next() ?? Infinity) <= step.arrivedAt;
+      const isExpiryDue = isAnyDue && (yield* handleDue(step, { isTick: input.kind === 'tick' }));
       // Offsets expire only in ticks: a request in the same step would still see the offsets that the step removes.
       if (input.kind === 'request') {
         if (isExpiryDue) soft.deadlines.set(soft.expiry, step.arrivedAt);
-        yield* handleRequest(step, input.requestId, input.request) ?? [];
+        const work = handleRequest(step, input.requestId, input.request);
+        if (work !== undefined) yield* work;
       } else if (isExpiryDue) {
         yield* expireOffsets(step);
       }

@@ -6,6 +6,7 @@ import type { Step } from './step.ts';
 
 /** State changes of modern groups in a step. The state is not stored, it is derived from the step's records. */
 export function modernGroupEvents(step: Step): GroupEvent[] {
+  if (!step.records.some(isModernRecord)) return [];
   const byGroup = new Map<string, [ModernRecord, ...ModernRecord[]]>();
   for (const record of step.records) {
     if (!isModernRecord(record)) continue;

@@ -20,6 +20,8 @@ import { OffsetWaiters, TurnListeners } from './waiting.ts';
 /** The size of a read from remote storage in the search for an old retry. */
 const SEARCH_BYTES = 256 * 1024;
 
+type LeaderAppendOptions = Pick<AppendOptions, 'transactionVersion' | 'verification' | 'refusal'>;
+
 /** Counters of appended and fetched data. */
 export interface LeaderTraffic {
   readonly topic: TopicTraffic;
@@ -214,10 +216,11 @@ export class PartitionLeader implements Replica {
   append(
     records: Buffer,
     origin: AppendOrigin,
-    options: Pick<AppendOptions, 'transactionVersion' | 'verification' | 'refusal'> = {},
+    { transactionVersion, verification, refusal }: LeaderAppendOptions = {},
   ): Appended | AppendRefused {
     const { topic, broker } = this.#traffic;
-    const outcome = this.log.append(records, { leaderEpoch: this.#leaderEpoch, origin, ...options });
+    const leaderEpoch = this.#leaderEpoch;
+    const outcome = this.log.append(records, { leaderEpoch, origin, transactionVersion, verification, refusal });
     if (outcome.kind === 'refused') return this.#counted(outcome);
     topic.appends++;
     broker.appends++;
@@ -236,7 +239,7 @@ export class PartitionLeader implements Replica {
    * Like `append`, for records that all in-sync replicas must have before they are acknowledged (acks=all): refused while there are
    * fewer than `min.insync.replicas`.
    */
-  appendForAll(...[records, origin, options]: Parameters<PartitionLeader['append']>): Appended | AppendRefused {
+  appendForAll(records: Buffer, origin: AppendOrigin, options?: LeaderAppendOptions): Appended | AppendRefused {
     const { needsUncappedMinIsr, minInSyncReplicas } = this.#log.config;
     const isTooSmall = needsUncappedMinIsr === true && (this.#replicas?.isr.length ?? 1) < minInSyncReplicas;
     if (this.hasEnoughReplicas && !isTooSmall) return this.append(records, origin, options);

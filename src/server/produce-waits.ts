@@ -1,5 +1,5 @@
 /** What a Produce request waits for after its appends: the search for old retries, and the acknowledgement of each batch. */
-import type { Clock, Timer } from '../base/index.ts';
+import type { Clock } from '../base/index.ts';
 import type { MetadataImage } from '../metadata/index.ts';
 import type { PartitionLeader } from '../replication/index.ts';
 import type { Appended, AppendRefused } from '../storage/index.ts';
@@ -54,42 +54,42 @@ export function whenAcknowledged(
   { acks, timeoutMs }: ProduceRequest,
   clock: Clock,
 ): TopicAnswer[] | Promise<TopicAnswer[]> {
-  const waits: { readonly answers: PartitionAnswer[]; readonly at: number; readonly pending: Pending }[] = [];
+  // The loop below counts as one wait, so that an immediate acknowledgement does not end the request.
+  let left = 1;
+  let onAcknowledged: (() => void) | undefined;
+  const timeouts: (() => void)[] = [];
+  const wait = (pending: Pending, answers: PartitionAnswer[], at: number): void => {
+    const { leader } = pending;
+    const endOffset = pending.outcome.lastOffset + 1;
+    const acknowledge = (errorCode: number): void => {
+      answers[at] = acknowledged(pending, errorCode);
+      if (--left === 0) onAcknowledged?.();
+    };
+    left++;
+    if (acks === 1) leader.whenWritten(endOffset, acknowledge);
+    else leader.whenCommitted(endOffset, acknowledge);
+    // Without followers, a leader acknowledges when the batch is written, regardless of the timeout.
+    if (acks === 1 || leader.replicas === undefined || answers[at] !== undefined) return;
+    timeouts.push(() => {
+      if (answers[at] !== undefined) return;
+      leader.stopWaiting(acknowledge);
+      // The memory of the request is reused after the response, so the batch must have left it.
+      leader.whenWritten(endOffset, (errorCode) => acknowledge(errorCode || ErrorCode.REQUEST_TIMED_OUT));
+    });
+  };
   const responses = topics.map(({ name, topicId, partitions }) => {
-    const answers: PartitionAnswer[] = [];
-    for (const [at, answer] of partitions.entries()) {
-      if (isPending(answer)) waits.push({ answers, at, pending: answer });
-      else answers[at] = answer;
-    }
+    const answers = new Array<PartitionAnswer>(partitions.length);
+    partitions.forEach((result, at) => (isPending(result) ? wait(result, answers, at) : (answers[at] = result)));
     return { name, topicId, partitionResponses: answers };
   });
-  if (waits.length === 0) return responses;
+  if (--left === 0) return responses;
+  const timer =
+    timeouts.length > 0 ? clock.after(timeoutMs, () => timeouts.forEach((timeOut) => timeOut())) : undefined;
   return new Promise((resolve) => {
-    let left = waits.length;
-    const timeouts: (() => void)[] = [];
-    let timer: Timer | undefined;
-    for (const { answers, at, pending } of waits) {
-      const { leader, outcome } = pending;
-      const acknowledge = (errorCode: number): void => {
-        answers[at] = acknowledged(pending, errorCode);
-        if (--left > 0) return;
-        timer?.cancel();
-        resolve(responses);
-      };
-      if (acks === 1) leader.whenWritten(outcome.lastOffset + 1, acknowledge);
-      else leader.whenCommitted(outcome.lastOffset + 1, acknowledge);
-      if (acks === 1 || leader.replicas === undefined || answers[at] !== undefined) continue;
-      timeouts.push(() => {
-        if (answers[at] !== undefined) return;
-        leader.stopWaiting(acknowledge);
-        // The memory of the request is reused after the response, so the batch must have left it.
-        leader.whenWritten(outcome.lastOffset + 1, (errorCode) =>
-          acknowledge(errorCode || ErrorCode.REQUEST_TIMED_OUT),
-        );
-      });
-    }
-    // Without followers, a leader acknowledges when the batch is written, regardless of the timeout.
-    if (timeouts.length > 0) timer = clock.after(timeoutMs, () => timeouts.forEach((timeOut) => timeOut()));
+    onAcknowledged = () => {
+      timer?.cancel();
+      resolve(responses);
+    };
   });
 }
 

@@ -32,6 +32,8 @@ import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
 export class LogState {
   readonly topic: string;
   readonly partition: number;
+  /** `<topic>-<partition>`, for messages. */
+  readonly name: string;
   readonly topicId: string;
   readonly directory: string;
   readonly producerIdExpirationMs: () => number;
@@ -71,6 +73,7 @@ export class LogState {
     const { fs, clock, random, logger, directory } = options;
     this.topic = options.topic;
     this.partition = options.partition;
+    this.name = `${options.topic}-${options.partition}`;
     this.directory = directory;
     this.config = options.config;
     this.producerIdExpirationMs = options.producerIdExpirationMs;

@@ -59,17 +59,15 @@ interface GroupCoordinatorOptions extends CoordinatorTopicOptions, ListingOption
 
 export function groupCoordinator(shards: GroupShards, options: GroupCoordinatorOptions): GroupCoordinator {
   const topic = coordinatorTopic(shards, options);
-  const requestFromPartition = async <A extends GroupApi>(
+  const requestFromPartition = <A extends GroupApi>(
     partition: number,
     api: A,
     request: GroupApis[A]['request'],
     context: GroupContext,
     precondition?: Precondition,
   ): Promise<GroupApis[A]['response'] | number> => {
-    if (WRITING.has(api) && !shards.canCommit(partition)) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
-    const groupRequest = { api, request, context } as GroupRequest;
-    const reply = await requestFromShard(shards, partition, groupRequest, precondition);
-    return typeof reply === 'number' ? reply : reply.response;
+    if (WRITING.has(api) && !shards.canCommit(partition)) return Promise.resolve(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    return requestFromShard(shards, partition, { api, request, context } as GroupRequest, precondition);
   };
   return {
     ...topic,

@@ -30,20 +30,22 @@ export async function requestFromAllShards<Reply>(
   return hasOfflineLog() ? [...replies, ErrorCode.COORDINATOR_NOT_AVAILABLE] : replies;
 }
 
-/** Returns a shard's reply, the error code of the precondition, or one after which clients look for the coordinator or retry. */
-export async function requestFromShard<Request, Reply>(
+/** Returns a shard's response, the error code of the precondition, or one after which clients look for the coordinator or retry. */
+export function requestFromShard<Request, Reply extends { readonly response: unknown }>(
   shards: { request(partition: number, request: Request, precondition?: Precondition): Promise<Reply> },
   partition: number,
   request: Request,
   precondition?: Precondition,
-): Promise<Reply | number> {
-  try {
-    return await shards.request(partition, request, precondition);
-  } catch (error) {
-    if (error instanceof NotCoordinatorError) return ErrorCode.NOT_COORDINATOR;
-    if (error instanceof CoordinatorLoadInProgressError) return ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
-    if (error instanceof CommitTimeoutError) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
-    if (error instanceof PreconditionError) return error.code;
-    throw error;
-  }
+): Promise<Reply['response'] | number> {
+  return shards.request(partition, request, precondition).then(responseOf, errorCodeOf);
+}
+
+const responseOf = <Response>({ response }: { readonly response: Response }): Response => response;
+
+function errorCodeOf(error: unknown): number {
+  if (error instanceof NotCoordinatorError) return ErrorCode.NOT_COORDINATOR;
+  if (error instanceof CoordinatorLoadInProgressError) return ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
+  if (error instanceof CommitTimeoutError) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
+  if (error instanceof PreconditionError) return error.code;
+  throw error;
 }

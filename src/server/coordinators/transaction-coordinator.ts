@@ -54,16 +54,15 @@ export function transactionCoordinator(
   producerIds: ProducerIdSource,
 ): TransactionCoordinator {
   const topic = coordinatorTopic(shards, options);
-  const requestFromPartition = async <A extends TransactionApi>(
+  const requestFromPartition = <A extends TransactionApi>(
     partition: number,
     api: A,
     request: TransactionApis[A]['request'],
   ): Promise<TransactionApis[A]['response'] | number> => {
-    if (options.paused() !== undefined) return ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
+    if (options.paused() !== undefined) return Promise.resolve(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
     const isPossible = WRITING.has(api) ? shards.canCommit(partition) : shards.canAnswer(partition);
-    if (!isPossible && !DESCRIBING.has(api)) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
-    const reply = await requestFromShard(shards, partition, { api, request } as TransactionRequest);
-    return typeof reply === 'number' ? reply : reply.response;
+    if (!isPossible && !DESCRIBING.has(api)) return Promise.resolve(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    return requestFromShard(shards, partition, { api, request } as TransactionRequest);
   };
   const coordinator: TransactionCoordinator = {
     ...topic,

@@ -93,13 +93,13 @@ export function preparationFor(records: Buffer, rules: ValidationRules, clock: C
   if ('kind' in batch) return undefined;
   const from = batch.knownCompressionType;
   if (from === undefined) return undefined;
-  const missing = [from, targetType(from, rules.config)].filter((type) => !isCompressionReady(type));
+  const target = targetType(from, rules.config);
+  if (from === 'none' && target === 'none') return undefined;
+  const missing = [from, target].filter((type) => !isCompressionReady(type));
   if (missing.length > 0) {
     const loaded = Promise.all(missing.map((type) => prepareCompression(type)));
     return loaded.then(() => preparationFor(records, rules, clock));
   }
-  const target = targetType(from, rules.config);
-  if (from === 'none' && target === 'none') return undefined;
   const most =
     target === from || target === 'none'
       ? MAX_SYNC_BYTES
@@ -164,11 +164,12 @@ function onlyBatch(records: Buffer): RecordBatch | InvalidRecords {
       `the record batch has magic ${first.magic}, but only 2 is supported`,
     );
   }
-  const second = frameAt(records, first.sizeInBytes);
-  if (second.kind === 'batch') {
+  const second = first.sizeInBytes < records.length ? frameAt(records, first.sizeInBytes) : undefined;
+  if (second?.kind === 'batch') {
     return invalid('frame', ErrorCode.INVALID_RECORD, 'the records contain more than one batch');
   }
-  if (second.kind !== 'truncated') return invalid('frame', ErrorCode.CORRUPT_MESSAGE, second.message);
+  if (second !== undefined && second.kind !== 'truncated')
+    return invalid('frame', ErrorCode.CORRUPT_MESSAGE, second.message);
   if (first.sizeInBytes < RecordBatch.HEADER_BYTES) {
     const message = `a record batch of ${first.sizeInBytes} bytes is smaller than its header`;
     return invalid('batch', ErrorCode.CORRUPT_MESSAGE, message);

@@ -13,7 +13,7 @@ import { validate, type ValidationRules } from '../validation/validate.ts';
 const MAX_SEGMENT_BYTES = 2 ** 31 - 1;
 
 export function rulesFor(log: LogState, isClient: boolean): ValidationRules {
-  return { config: log.config, isClient, now: log.context.clock.now(), name: `${log.topic}-${log.partition}` };
+  return { config: log.config, isClient, now: log.context.clock.now(), name: log.name };
 }
 
 /** Implements `PartitionLog.append`. */
@@ -57,8 +57,7 @@ function appendAsReplica(
   records: Buffer,
   { leaderEpoch, mayStop }: AppendOptions,
 ): Appended | AppendRefused {
-  const name = `${log.topic}-${log.partition}`;
-  const split = splitForReplica(records, { nextOffset: log.logEndOffset, leaderEpoch, name });
+  const split = splitForReplica(records, { nextOffset: log.logEndOffset, leaderEpoch, name: log.name });
   if (split.kind === 'invalid') return refused(log, 'batch', split.errorCode, split.message);
   const baseOffset = split.batches[0]?.baseOffset ?? log.logEndOffset;
   for (const batch of split.batches) {

@@ -1,4 +1,4 @@
-import { isLostWrite, type DiskSteps, type OrderedSteps } from '../../base/index.ts';
+import { isLostWrite, Queue, type DiskSteps, type OrderedSteps } from '../../base/index.ts';
 import type { LogConfig } from '../segments/log-config.ts';
 import type { Segment } from '../segments/segment.ts';
 import type { WriteScheduler } from '../segments/write-scheduler.ts';
@@ -28,19 +28,12 @@ export interface LogWriterOptions {
   readonly onFailed: (error: unknown) => void;
 }
 
-/** An appended batch that is not written yet. */
-interface Queued {
-  readonly part: Buffer;
-  readonly records: number;
-  readonly endOffset: number;
-}
-
 /** Batches that are written together. */
 interface Portion {
-  readonly parts: readonly Buffer[];
-  readonly bytes: number;
-  readonly records: number;
-  readonly endOffset: number;
+  readonly parts: Buffer[];
+  bytes: number;
+  records: number;
+  endOffset: number;
 }
 
 /**
@@ -51,7 +44,8 @@ interface Portion {
 export class LogWriter {
   readonly #options: LogWriterOptions;
   #active: Segment;
-  #queue: Queued[] = [];
+  /** The batches that are not written yet. A portion fits into one write of the thread pool, unless it is a single batch. */
+  readonly #queue = new Queue<Portion>();
   #queuedBytes = 0;
   /** Whether a write by the thread pool is waiting for a slot. */
   #isWaitingForSlot = false;
@@ -125,7 +119,15 @@ export class LogWriter {
   }
 
   add(bytes: Buffer, endOffset: number, records: number): void {
-    this.#queue.push({ part: bytes, records, endOffset });
+    const { last } = this.#queue;
+    if (last === undefined || last.bytes + bytes.length > LARGEST_WRITE_BYTES)
+      this.#queue.push({ parts: [bytes], bytes: bytes.length, records, endOffset });
+    else {
+      last.parts.push(bytes);
+      last.bytes += bytes.length;
+      last.records += records;
+      last.endOffset = endOffset;
+    }
     this.#queuedBytes += bytes.length;
     this.#endOffset = endOffset;
     this.#schedule();
@@ -135,13 +137,13 @@ export class LogWriter {
   #schedule(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
-    this.#options.scheduler.turns.add(() => {
-      this.#isScheduled = false;
-      if (this.#isStopped) return;
-      this.write();
-      this.#notifyWritten();
-    });
+    this.#options.scheduler.turns.add(this.#writeInTurn);
   }
+
+  readonly #writeInTurn = (): void => {
+    this.#isScheduled = false;
+    this.#resume();
+  };
 
   /** Writes queued batches: synchronously, or in the thread pool if the disk is slow. */
   write(): void {
@@ -152,20 +154,10 @@ export class LogWriter {
     else if (!this.#isWaitingForSlot) void this.#writeLater();
   }
 
-  /** Removes batches from the front of the queue: as many as fit into `mostBytes`, but at least one. */
-  #dequeue(mostBytes = Infinity): Portion {
-    const parts: Buffer[] = [];
-    let [bytes, records, endOffset] = [0, 0, this.#endOffset];
-    for (const queued of this.#queue) {
-      if (bytes > 0 && bytes + queued.part.length > mostBytes) break;
-      parts.push(queued.part);
-      bytes += queued.part.length;
-      records += queued.records;
-      endOffset = queued.endOffset;
-    }
-    this.#queue = this.#queue.slice(parts.length);
-    this.#queuedBytes -= bytes;
-    return { parts, bytes, records, endOffset };
+  #dequeue(): Portion | undefined {
+    const portion = this.#queue.shift();
+    this.#queuedBytes -= portion?.bytes ?? 0;
+    return portion;
   }
 
   /**
@@ -173,21 +165,13 @@ export class LogWriter {
    */
   writeNow(): void {
     if (this.#queue.length > 0) this.#options.steps.release();
-    const writing = this.#writing;
-    const queued = this.#dequeue();
-    const portion: Portion =
-      writing === undefined
-        ? queued
-        : {
-            parts: [...writing.parts, ...queued.parts],
-            bytes: writing.bytes + queued.bytes,
-            records: writing.records + queued.records,
-            endOffset: queued.endOffset,
-          };
+    let portion = this.#writing ?? this.#dequeue();
     this.#writing = undefined;
-    if (portion.bytes === 0) return;
+    if (portion === undefined) return;
+    for (let next = this.#dequeue(); next !== undefined; next = this.#dequeue()) portion = joined(portion, next);
     try {
-      this.#options.scheduler.measure(portion.bytes, () => this.#active.write(portion.parts, portion.bytes));
+      const { parts, bytes } = portion;
+      this.#options.scheduler.measure(bytes, () => this.#active.write(parts, bytes));
     } catch (error) {
       this.#fail(error);
       return;
@@ -218,7 +202,7 @@ export class LogWriter {
   }
 
   async #send(copy: CopyParts): Promise<void> {
-    const portion = (this.#writing = this.#dequeue(LARGEST_WRITE_BYTES));
+    const portion = (this.#writing = this.#dequeue() as Portion);
     try {
       for (let done = 0; done < portion.bytes; done += LARGEST_WRITE_BYTES) {
         const bytes = Math.min(portion.bytes - done, LARGEST_WRITE_BYTES);
@@ -260,7 +244,10 @@ export class LogWriter {
 
   async #syncLater(): Promise<void> {
     this.#isSyncing = true;
-    const [moves, active, endOffset, end] = [this.#moves, this.#active, this.#fileEndOffset, this.#fileEnd];
+    const moves = this.#moves;
+    const active = this.#active;
+    const endOffset = this.#fileEndOffset;
+    const end = this.#fileEnd;
     this.#unsyncedRecords = 0;
     // After a roll or truncation, `moveTo` asks for another sync, and the segment may be deleted.
     const isMoved = (): boolean => this.#isStopped || moves !== this.#moves;
@@ -339,7 +326,8 @@ export class LogWriter {
   stop(): void {
     this.#isStopped = true;
     this.#writing = undefined;
-    this.#dequeue();
+    this.#queue.clear();
+    this.#queuedBytes = 0;
     this.#reached(Infinity);
   }
 
@@ -347,6 +335,15 @@ export class LogWriter {
     this.stop();
     this.#options.onFailed(error);
   }
+}
+
+function joined(first: Portion, second: Portion): Portion {
+  return {
+    parts: first.parts.concat(second.parts),
+    bytes: first.bytes + second.bytes,
+    records: first.records + second.records,
+    endOffset: second.endOffset,
+  };
 }
 
 /** The buffers of one write. A portion that needs several writes consists of a single batch. */

@@ -29,11 +29,10 @@ const MIN_LENGTH = 14;
 /** Returns the frame of the batch at `at` (Kafka's ByteBufferLogInputStream). */
 export function frameAt(buffer: Buffer, at: number): BatchFrame | ScanProblem {
   const left = buffer.length - at;
-  const tooFew = (): ScanProblem => ({ kind: 'truncated', at, message: `${left} bytes left, too few for a batch` });
-  if (left < RecordBatch.LOG_OVERHEAD) return tooFew();
+  if (left < RecordBatch.LOG_OVERHEAD) return tooFew(at, left);
   const length = buffer.readInt32BE(at + FIELD.batchLength);
   if (length < MIN_LENGTH) return { kind: 'malformed', at, message: `a batch length of ${length} is too small` };
-  if (left < MAGIC_END) return tooFew();
+  if (left < MAGIC_END) return tooFew(at, left);
   const magic = buffer.readInt8(at + FIELD.magic);
   if (magic < 0 || magic > LATEST_MAGIC) {
     return { kind: 'unsupported-magic', at, magic, message: `unknown magic ${magic}` };
@@ -41,6 +40,10 @@ export function frameAt(buffer: Buffer, at: number): BatchFrame | ScanProblem {
   const sizeInBytes = RecordBatch.LOG_OVERHEAD + length;
   if (sizeInBytes <= left) return { kind: 'batch', magic, sizeInBytes };
   return { kind: 'truncated', at, message: `a batch of ${sizeInBytes} bytes is truncated after ${left}` };
+}
+
+function tooFew(at: number, left: number): ScanProblem {
+  return { kind: 'truncated', at, message: `${left} bytes left, too few for a batch` };
 }
 
 /** Returns the batches of magic 2 in a buffer. Checks only lengths and magic, not crc or records. */
