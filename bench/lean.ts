@@ -2,7 +2,7 @@
  * Compares the rate and the CPU time of Ottla with those of Apache Kafka, under clients that need little CPU time themselves. The systems
  * take short turns at each workload, after rounds of warm-up. Needs Go, Java, Maven, kcat and openssl, and `npm run build` before.
  *
- *   node bench/lean.ts [--wide] [--only PATTERN] [--rounds 5] [--warm-up 2] [--checkout FOLDER] [--without-apache]
+ *   node bench/lean.ts [--wide] [--only PATTERN] [--rounds 5] [--warm-up 3] [--checkout FOLDER] [--without-apache]
  *
  * --wide            other clients, codecs, TLS, many partitions, share groups and three brokers, in place of the main workloads
  * --checkout        also measures the build in that folder, on the workloads of one broker without TLS
@@ -26,7 +26,7 @@ const { values: options } = parseArgs({
     wide: { type: 'boolean', default: false },
     only: { type: 'string', default: '' },
     rounds: { type: 'string', default: '5' },
-    'warm-up': { type: 'string', default: '2' },
+    'warm-up': { type: 'string', default: '3' },
     checkout: { type: 'string', multiple: true, default: [] },
     'without-apache': { type: 'boolean', default: false },
   },
@@ -71,7 +71,12 @@ async function compare(systems: readonly System[], workload: Workload): Promise<
   const rows = new Map<string, Map<string, Cost[]>>();
   const warmUps = Number(options['warm-up']);
   for (let round = 0; round < warmUps + Number(options.rounds); round++)
-    for (const [step, bySystem] of await measureWorkload(systems, workload, round))
+    // Every second round has the reverse order, so that a system does not always follow the same other one.
+    for (const [step, bySystem] of await measureWorkload(
+      round % 2 === 0 ? systems : systems.toReversed(),
+      workload,
+      round,
+    ))
       for (const [{ name }, cost] of bySystem) {
         const costs = rows.getOrInsert(step, new Map()).getOrInsert(name, []);
         console.error(`# round ${round + 1}: ${step}, ${name}: ${JSON.stringify(cost, rounded)}`);

@@ -1,4 +1,4 @@
-/** The workloads of bench/lean.ts. Each step takes about a second. */
+/** The workloads of bench/lean.ts. A step takes one to three seconds. All systems together write too little for the kernel to begin its writeback. */
 
 export type Client = 'franz-go' | 'librdkafka' | 'kafkajs';
 
@@ -37,10 +37,10 @@ export const WARM_UP: Workload = {
 
 export const MAIN: readonly Workload[] = [
   { ...LARGE, name: '1 KiB', count: 400_000, setting: 'floor' },
-  { ...LARGE, name: '100 B', count: 2_400_000, partitions: 1, bytes: 100, setting: 'floor' },
+  { ...LARGE, name: '100 B', count: 3_600_000, partitions: 1, bytes: 100, setting: 'floor' },
   { ...SMALL, name: 'records of 32 clients', steps: ['single'], count: 32_000, flags: clients(32), setting: 'floor' },
-  { ...SMALL, name: 'of 16 groups', steps: ['commits'], count: 16_000, flags: clients(16) },
-  { ...SMALL, name: 'of 8 clients', steps: ['transactions'], count: 800, flags: clients(8) },
+  { ...SMALL, name: 'of 16 groups', steps: ['commits'], count: 32_000, flags: clients(16) },
+  { ...SMALL, name: 'of 8 clients', steps: ['transactions'], count: 2_400, flags: clients(8) },
 ];
 
 export const WIDE: readonly Workload[] = [
@@ -50,9 +50,9 @@ export const WIDE: readonly Workload[] = [
     ([codec, count]): Workload => ({ ...LARGE, name: codec, steps: ['produce'], count, flags: ['--codec', codec] }),
   ),
   { ...LARGE, name: 'with TLS and SCRAM', count: 300_000, setting: 'secure' },
-  { ...LARGE, name: 'in 1,000 partitions', count: 200_000, partitions: 1000, flags: ['--keys'], keepsTopic: true },
+  { ...LARGE, name: 'in 1,000 partitions', count: 400_000, partitions: 1000, flags: ['--keys'], keepsTopic: true },
   { ...SMALL, name: 'with 4 clients', steps: ['produce', 'share'], count: 600_000, flags: clients(4) },
-  { ...LARGE, name: 'to three brokers', steps: ['produce'], count: 300_000, setting: 'three brokers' },
+  { ...LARGE, name: 'to three brokers', steps: ['produce'], count: 200_000, setting: 'three brokers' },
   {
     ...SMALL,
     name: 'records to three brokers',
