@@ -49,6 +49,7 @@ export const WIDE: readonly Workload[] = [
   ...Object.entries({ gzip: 100_000, snappy: 300_000, lz4: 300_000, zstd: 200_000 }).map(
     ([codec, count]): Workload => ({ ...LARGE, name: codec, steps: ['produce'], count, flags: ['--codec', codec] }),
   ),
+  { ...LARGE, name: 'of 16 clients', steps: ['produce'], partitions: 24, count: 640_000, flags: clients(16) },
   { ...LARGE, name: 'with TLS and SCRAM', count: 300_000, setting: 'secure' },
   { ...LARGE, name: 'in 1,000 partitions', count: 400_000, partitions: 1000, flags: ['--keys'], keepsTopic: true },
   { ...SMALL, name: 'with 4 clients', steps: ['produce', 'share'], count: 600_000, flags: clients(4) },

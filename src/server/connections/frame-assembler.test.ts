@@ -76,8 +76,7 @@ describe('FrameAssembler', () => {
   });
 
   test.each([
-    { earlier: 12 << 20, allocated: 24 << 20 },
-    { earlier: 2 << 20, allocated: 16 << 20 },
+    { earlier: 2 << 20, allocated: 32 << 20 },
     { earlier: 1 << 20, allocated: 1 << 20 },
   ])(
     'allocates $allocated bytes for a size that follows a frame of $earlier bytes and a small one',

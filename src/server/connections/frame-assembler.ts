@@ -47,7 +47,7 @@ const TRUSTED_BYTES = 1024 * 1024;
 /**
  * Minimum allocation after `TRUSTED_BYTES` have arrived. The system provides physical memory only for pages that are written.
  */
-const LEAST_GROWTH_BYTES = 16 * 1024 * 1024;
+const LEAST_GROWTH_BYTES = 32 * 1024 * 1024;
 
 const nothing = Buffer.alloc(0);
 
@@ -149,8 +149,7 @@ export class FrameAssembler {
       frame = this.#pool.take(this.#sizeBytes);
       this.#chunk.copy(frame, 0, this.#at, (this.#at += this.#sizeBytes));
     }
-    if (frame.length > TRUSTED_BYTES)
-      this.#trustedBytes = Math.max(this.#trustedBytes, LEAST_GROWTH_BYTES, 2 * frame.length);
+    if (frame.length > TRUSTED_BYTES) this.#trustedBytes = LEAST_GROWTH_BYTES;
     this.#memory = undefined;
     this.#filled = 0;
     this.#sizeBytes = -1;
