@@ -102,7 +102,6 @@ class DiskFile implements File {
 
   write(buffers: readonly Uint8Array[], position: number): void {
     attempt('write', this.path, () => {
-      if (buffers.length <= MAX_BUFFERS) return void this.#writeAll(buffers, position);
       let at = position;
       for (let i = 0; i < buffers.length; i += MAX_BUFFERS) at += this.#writeAll(buffers.slice(i, i + MAX_BUFFERS), at);
     });

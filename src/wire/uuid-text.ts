@@ -10,10 +10,8 @@ const words = new Int32Array(SLOTS * WORDS);
  * same object as its key.
  */
 export function uuidText(buffer: Buffer, view: DataView, at: number): string {
-  const first = view.getInt32(at);
-  const second = view.getInt32(at + 4);
-  const third = view.getInt32(at + 8);
-  const fourth = view.getInt32(at + 12);
+  const [first, second] = [view.getInt32(at), view.getInt32(at + 4)];
+  const [third, fourth] = [view.getInt32(at + 8), view.getInt32(at + 12)];
   const mixed = first ^ second ^ third ^ fourth;
   const slot = (mixed ^ (mixed >>> 16) ^ (mixed >>> 8)) & (SLOTS - 1);
   const word = slot * WORDS;
@@ -33,14 +31,4 @@ export function uuidText(buffer: Buffer, view: DataView, at: number): string {
   words[word + 2] = third;
   words[word + 3] = fourth;
   return text;
-}
-
-let lastText = '';
-const lastBytes = Buffer.alloc(16);
-
-/** The bytes of a uuid in base64url, valid until the next call; undefined for other text. Responses repeat the same topic id. */
-export function uuidBytes(text: string): Buffer | undefined {
-  if (text.length !== 22) return undefined;
-  if (text !== lastText) lastText = lastBytes.write(text, 'base64url') === 16 ? text : '';
-  return text === lastText ? lastBytes : undefined;
 }

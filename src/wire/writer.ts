@@ -1,7 +1,6 @@
 import { assert } from '../base/index.ts';
 import { setInt64 } from './int64.ts';
 import { isInMemory, type Chunk } from './later-bytes.ts';
-import { uuidBytes } from './uuid-text.ts';
 import { WireError } from './wire-error.ts';
 
 const LONGEST_STRING = 0x7fff;
@@ -110,9 +109,8 @@ export class Writer {
 
   uuid(value: string): void {
     this.room(16);
-    const bytes = uuidBytes(value);
-    if (bytes === undefined) throw new WireError(`'${value}' is no uuid in base64url`);
-    this.buffer.set(bytes, this.position);
+    const written = value.length === 22 ? this.buffer.write(value, this.position, 16, 'base64url') : 0;
+    if (written !== 16) throw new WireError(`'${value}' is no uuid in base64url`);
     this.position += 16;
   }
 
