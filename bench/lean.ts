@@ -15,7 +15,7 @@ import { parseArgs } from 'node:util';
 import type { BrokerKind } from '../compat-tests/support/brokers.ts';
 import { hideExtraCertificates } from '../compat-tests/support/extra-certificates.ts';
 import { withRange } from './compare/tables.ts';
-import { measureWorkload, type Cost } from './lean/steps.ts';
+import { measureWorkload, type Cost, type Costs } from './lean/steps.ts';
 import { startBroker, startCheckout, startCluster, startFloor, type System } from './lean/systems.ts';
 import { MAIN, WARM_UP, WIDE, type Workload } from './lean/workloads.ts';
 import { median } from './slope.ts';
@@ -48,7 +48,8 @@ if (has('three brokers')) {
 process.exit();
 
 async function onOneBroker(workloads: readonly Workload[]): Promise<void> {
-  using keys = mkdtempDisposableSync(join(tmpdir(), 'ottla-bench-keys-'));
+  const keys = mkdtempDisposableSync(join(tmpdir(), 'ottla-bench-keys-'));
+  process.once('exit', () => keys.remove());
   const brokers = await Promise.all(kinds.map((kind) => startBroker(kind, has('secure') ? keys.path : undefined)));
   const builds = await Promise.all(options.checkout.map((folder) => startCheckout(resolve(folder))));
   const floor = await startFloor();
@@ -70,18 +71,17 @@ async function warmUp(systems: readonly System[]): Promise<void> {
 async function compare(systems: readonly System[], workload: Workload): Promise<void> {
   const rows = new Map<string, Map<string, Cost[]>>();
   const warmUps = Number(options['warm-up']);
-  for (let round = 0; round < warmUps + Number(options.rounds); round++)
+  let last: Costs | undefined;
+  for (let round = 0; round < warmUps + Number(options.rounds); round++) {
     // Every second round has the reverse order, so that a system does not always follow the same other one.
-    for (const [step, bySystem] of await measureWorkload(
-      round % 2 === 0 ? systems : systems.toReversed(),
-      workload,
-      round,
-    ))
+    last = await measureWorkload(round % 2 === 0 ? systems : systems.toReversed(), workload, round, last);
+    for (const [step, bySystem] of last)
       for (const [{ name }, cost] of bySystem) {
         const costs = rows.getOrInsert(step, new Map()).getOrInsert(name, []);
         console.error(`# round ${round + 1}: ${step}, ${name}: ${JSON.stringify(cost, rounded)}`);
         if (round >= warmUps) costs.push(cost);
       }
+  }
   for (const [step, bySystem] of rows) print(step, bySystem);
 }
 

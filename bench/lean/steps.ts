@@ -81,7 +81,7 @@ async function prepareStep(
   system: System,
   command: readonly [string, ...string[]],
   used: Map<System, CpuTime>,
-): Promise<Work> {
+): Promise<Omit<Work, 'expectedTime'>> {
   const [program, ...args] = command;
   const client = killAtExit(
     spawn(program, args, { stdio: ['pipe', 'pipe', 'inherit'], timeout: STEP_TIMEOUT_MS, killSignal: 'SIGKILL' }),
@@ -106,11 +106,15 @@ async function measureStep(
   workload: Workload,
   step: string,
   topic: string,
+  before: ReadonlyMap<System, Cost> | undefined,
 ): Promise<Map<System, Cost>> {
   const { count, bytes } = workload;
   const used = new Map<System, CpuTime>();
   const works = await Promise.all(
-    systems.map((system) => prepareStep(system, commandOf(system, workload, step, topic), used)),
+    systems.map(async (system) => ({
+      ...(await prepareStep(system, commandOf(system, workload, step, topic), used)),
+      expectedTime: before?.get(system)?.elapsed ?? 1,
+    })),
   );
   await Promise.all(systems.map(untilIdle));
   // The client's own memory takes some of the pages.
@@ -127,12 +131,16 @@ async function measureStep(
 
 const replicasOf = ({ setting }: Workload): number => (setting === 'three brokers' ? 3 : 1);
 
-/** Returns the costs of each step by its name. */
+/** The costs of each step by its name. */
+export type Costs = ReadonlyMap<string, ReadonlyMap<System, Cost>>;
+
+/** @param before the result of the previous round */
 export async function measureWorkload(
   systems: readonly System[],
   workload: Workload,
   round: number,
-): Promise<Map<string, Map<System, Cost>>> {
+  before?: Costs,
+): Promise<Costs> {
   const { name, partitions, steps, keepsTopic = false } = workload;
   const targets = systems.map(({ port }) => ({ host: '127.0.0.1', port }));
   const topic = `${name.replaceAll(/\W+/g, '-')}-${keepsTopic ? 0 : round}`;
@@ -143,7 +151,10 @@ export async function measureWorkload(
   await Promise.all(targets.map((target) => createTopics(target, topics)));
   await Promise.all(systems.map(untilIdle));
   const costs = new Map<string, Map<System, Cost>>();
-  for (const step of steps) costs.set(`${step} ${name}`, await measureStep(systems, workload, step, topic));
+  for (const step of steps) {
+    const row = `${step} ${name}`;
+    costs.set(row, await measureStep(systems, workload, step, topic, before?.get(row)));
+  }
   if (!keepsTopic) await Promise.all(targets.map((target) => deleteTopic(target, topic)));
   await Promise.all(systems.map(untilIdle));
   return costs;

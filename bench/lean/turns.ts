@@ -4,12 +4,14 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** Long enough to refill the processor's caches, and far below the timeouts of clients and brokers. */
+/** The shortest turn: long enough to refill the processor's caches, and far below the timeouts of clients and brokers. */
 const TURN_MS = 80;
 
 export interface Work {
   /** The brokers and the client. They are stopped outside of their turns. */
   readonly pids: readonly number[];
+  /** Its expected time, in any unit. A slower work gets longer turns, so that all end at about the same time. */
+  readonly expectedTime: number;
   /** Called in the first turn. */
   run(): Promise<void>;
 }
@@ -27,6 +29,7 @@ function signal({ pids }: Work, name: 'SIGSTOP' | 'SIGCONT'): void {
 /** Returns the seconds that each work has run. */
 export async function runInTurns(works: readonly Work[]): Promise<number[]> {
   const seconds = works.map(() => 0);
+  const shortestTime = Math.min(...works.map(({ expectedTime }) => expectedTime));
   const running = new Map<Work, Promise<boolean>>();
   const unfinished = new Set(works.entries());
   try {
@@ -37,7 +40,8 @@ export async function runInTurns(works: readonly Work[]): Promise<number[]> {
         const startMs = performance.now();
         signal(work, 'SIGCONT');
         const finished = running.getOrInsertComputed(work, () => work.run().then(() => true));
-        if (await Promise.race([finished, sleep(TURN_MS, false)])) unfinished.delete(entry);
+        const turnMs = (TURN_MS * work.expectedTime) / shortestTime;
+        if (await Promise.race([finished, sleep(turnMs, false)])) unfinished.delete(entry);
         signal(work, 'SIGSTOP');
         seconds[at] = (seconds[at] ?? 0) + (performance.now() - startMs) / 1000;
       }

@@ -40,7 +40,7 @@ export const MAIN: readonly Workload[] = [
   { ...LARGE, name: '100 B', count: 3_600_000, partitions: 1, bytes: 100, setting: 'floor' },
   { ...SMALL, name: 'records of 32 clients', steps: ['single'], count: 32_000, flags: clients(32), setting: 'floor' },
   { ...SMALL, name: 'of 16 groups', steps: ['commits'], count: 32_000, flags: clients(16) },
-  { ...SMALL, name: 'of 8 clients', steps: ['transactions'], count: 2_400, flags: clients(8) },
+  { ...SMALL, name: 'of 8 clients', steps: ['transactions'], count: 4_000, flags: clients(8) },
 ];
 
 export const WIDE: readonly Workload[] = [

@@ -41,8 +41,6 @@ function setStartFlags(): void {
   for (const [flag, value] of START_FLAGS) setV8Flag(`${flag}=${value}`);
   // Parallel collection waits for helper threads, which wait for a processor on a busy machine (docs/design/performance.md).
   setV8Flag('--no-parallel-scavenge');
-  // V8 drops a hidden class after two full collections without an object of it, such as a batch, and then all code compiled for it.
-  setV8Flag('--retain-maps-for-n-gc=1000');
 }
 
 function settle(): void {
