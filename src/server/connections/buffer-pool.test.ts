@@ -79,6 +79,7 @@ describe('the pool of large buffers', () => {
       clock.advance(1_000);
     }
     expect(pool.spareBytes).toBe(131_072);
+    expect(taken.map(({ buffer }) => buffer.byteLength)).toEqual([0, 0, 0, 131_072]);
     use();
     clock.advance(10_000);
     expect(pool.spareBytes).toBe(131_072);

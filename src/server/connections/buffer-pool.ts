@@ -92,6 +92,8 @@ export class BufferPool {
       if (!mustFree(trims)) return;
       this.#spare.get(memory.byteLength)?.shift();
       this.#removeSpare(memory);
+      // Frees the memory at once, because an idle process collects no garbage.
+      memory.transfer(0);
     }
   }
 

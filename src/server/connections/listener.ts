@@ -72,7 +72,7 @@ export class Listeners {
 
   constructor(options: {
     readonly limits: ConnectionLimits;
-    /** `queued.max.request.bytes`: limit for requests that have not begun over all connections; 0 or less for no limit. */
+    /** `queued.max.request.bytes`: limit for the requests of all connections; 0 or less for no limit. */
     readonly maxQueuedBytes: number;
     /** Returns the current limits. */
     readonly accept: () => AcceptLimits;

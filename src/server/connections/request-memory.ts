@@ -6,12 +6,14 @@ const MAX_ACTIVE_BYTES = 64 * 1024 * 1024;
 const ABANDONED_BYTES_PER_MS = 32 * 1024;
 /** Below the 10 s in which clients expect a connection. The abandoned requests may also wait for a follower that connects. */
 const MAX_DELAY_MS = 5_000;
+/** The default of a producer's `max.request.size`, and far above the Fetch request of a follower. */
+const LARGE_REQUEST_BYTES = 1024 * 1024;
 
 /**
  * Counts the bytes of requests that have not begun over all connections, limited by `queued.max.request.bytes`. As in Apache
  * Kafka (SimpleMemoryPool, not strict), a request is admitted while any memory is left, so one request may exceed the limit and
- * no request is too large for it. A request that has begun does not count: it may wait for another one, as Produce waits for the
- * Fetch requests of followers.
+ * no request is too large for it. A request that has begun holds back only large ones: it may wait for a small one, as Produce
+ * waits for the Fetch requests of followers.
  */
 export class RequestMemory {
   readonly #clock: Clock;
@@ -35,7 +37,8 @@ export class RequestMemory {
    * @param isAhead whether its connection has an unanswered request. Such requests may wait long, so they get half of the memory.
    */
   take(sizeInBytes: number, isAhead: boolean): boolean {
-    if (isAhead ? this.#leftBytes - sizeInBytes < this.#maxBytes / 2 : this.#leftBytes <= 0) return false;
+    const leftBytes = this.#leftBytes - (sizeInBytes > LARGE_REQUEST_BYTES ? this.#activeBytes : 0);
+    if (isAhead ? leftBytes - sizeInBytes < this.#maxBytes / 2 : leftBytes <= 0) return false;
     this.#leftBytes -= sizeInBytes;
     return true;
   }
@@ -59,6 +62,7 @@ export class RequestMemory {
   ended(sizeInBytes: number, isAbandoned: boolean): void {
     this.#activeBytes -= sizeInBytes;
     if (isAbandoned) this.#abandonedBytes -= sizeInBytes;
+    this.#wakeLater();
   }
 
   /** The wait of a new connection, ms. Producers that connect for each batch and expect no response would otherwise never slow down. */
@@ -69,14 +73,18 @@ export class RequestMemory {
 
   release(sizeInBytes: number): void {
     this.#leftBytes += sizeInBytes;
+    this.#wakeLater();
+  }
+
+  #wakeLater(): void {
     if (this.#waiting.size === 0 || this.#isWaking) return;
     this.#isWaking = true;
     this.#clock.endOfTurn(() => {
       this.#isWaking = false;
-      for (const wake of this.#waiting) {
+      // A copy, because a connection with a large request may begin to wait again.
+      for (const wake of [...this.#waiting]) {
         if (this.#leftBytes <= 0) return;
-        this.#waiting.delete(wake);
-        wake();
+        if (this.#waiting.delete(wake)) wake();
       }
     });
   }
