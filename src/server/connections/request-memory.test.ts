@@ -1,5 +1,5 @@
 import { describe, expect, jest, test } from '@jest/globals';
-import { SimulatedClock } from '../../base/index.ts';
+import { nextTurn, SimulatedClock } from '../../base/index.ts';
 import { RequestMemory } from './request-memory.ts';
 
 const MIB = 1024 * 1024;
@@ -21,7 +21,7 @@ describe('while unanswered requests use up queued.max.request.bytes', () => {
     expect(memory.take(MIB, false)).toBe(true);
   });
 
-  test('large requests are admitted in order, as far as responses have freed memory', () => {
+  test('large requests are admitted in order, as far as responses have freed memory', async () => {
     const { clock, memory } = usedUp();
     const admitted = jest.fn();
     for (const name of ['first', 'second']) {
@@ -29,10 +29,10 @@ describe('while unanswered requests use up queued.max.request.bytes', () => {
       ask();
     }
     memory.ended(6 * MIB, false);
-    clock.();
+    await nextTurn(clock);
     expect(admitted.mock.calls).toEqual([['first']]);
     memory.ended(6 * MIB, false);
-    clock.();
+    await nextTurn(clock);
     expect(admitted.mock.calls).toEqual([['first'], ['second']]);
   });
 });
