@@ -417,12 +417,13 @@ export class Connection {
   #sendPieces(pieces: AnswerPieces, timing: RequestTiming | undefined): void {
     this.#isSendingPieces = true;
     const write = (piece: Buffer): void => {
-      const taken = this.#pipeline.outstanding(piece.length);
+      const bytes = piece.length;
+      const taken = this.#pipeline.outstanding(bytes);
       this.#socket.write(piece, (error) => {
         taken();
         this.#pool.recycle(piece);
         if (error) return;
-        this.#metrics.sentBytes += piece.length;
+        this.#metrics.sentBytes += bytes;
         this.#lastActiveMs = this.#clock.elapsed();
         if (!pieces.isOver) return this.#continueInTurn(next);
         timing?.sent(this.#lastActiveMs);
