@@ -106,14 +106,14 @@ async function measureStep(
   workload: Workload,
   step: string,
   topic: string,
-  before: ReadonlyMap<System, Cost> | undefined,
+  previous: ReadonlyMap<System, Cost> | undefined,
 ): Promise<Map<System, Cost>> {
   const { count, bytes } = workload;
   const used = new Map<System, CpuTime>();
   const works = await Promise.all(
     systems.map(async (system) => ({
       ...(await prepareStep(system, commandOf(system, workload, step, topic), used)),
-      expectedTime: before?.get(system)?.elapsed ?? 1,
+      expectedTime: previous?.get(system)?.elapsed ?? 1,
     })),
   );
   await Promise.all(systems.map(untilIdle));
@@ -134,12 +134,12 @@ const replicasOf = ({ setting }: Workload): number => (setting === 'three broker
 /** The costs of each step by its name. */
 export type Costs = ReadonlyMap<string, ReadonlyMap<System, Cost>>;
 
-/** @param before the result of the previous round */
+/** @param previous the result of the previous round */
 export async function measureWorkload(
   systems: readonly System[],
   workload: Workload,
   round: number,
-  before?: Costs,
+  previous?: Costs,
 ): Promise<Costs> {
   const { name, partitions, steps, keepsTopic = false } = workload;
   const targets = systems.map(({ port }) => ({ host: '127.0.0.1', port }));
@@ -153,7 +153,7 @@ export async function measureWorkload(
   const costs = new Map<string, Map<System, Cost>>();
   for (const step of steps) {
     const row = `${step} ${name}`;
-    costs.set(row, await measureStep(systems, workload, step, topic, before?.get(row)));
+    costs.set(row, await measureStep(systems, workload, step, topic, previous?.get(row)));
   }
   if (!keepsTopic) await Promise.all(targets.map((target) => deleteTopic(target, topic)));
   await Promise.all(systems.map(untilIdle));

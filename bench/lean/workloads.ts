@@ -1,4 +1,4 @@
-/** The workloads of bench/lean.ts. A step takes one to three seconds. All systems together write too little for the kernel to begin its writeback. */
+/** The workloads of bench/lean.ts. A step takes a few seconds at most. All systems together write less than 1.5 GB, to stay in the page cache. */
 
 export type Client = 'franz-go' | 'librdkafka' | 'kafkajs';
 

@@ -38,8 +38,6 @@ export class Queue<T> {
     if (link === undefined) return undefined;
     this.#first = link.next;
     if (link.next === undefined) this.#last = undefined;
-    // A removed link in the old generation would keep all later ones alive until a full garbage collection.
-    link.next = undefined;
     this.#length--;
     return link.value;
   }

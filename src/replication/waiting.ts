@@ -25,8 +25,7 @@ export class OffsetWaiters {
       if (waiter.offset > offset) break;
       waiter.notify(errorCode);
     }
-    if (done === this.#waiters.length) this.#waiters = [];
-    else if (done > 0) this.#waiters.splice(0, done);
+    if (done > 0) this.#waiters.splice(0, done);
   }
 
   /** Removes a waiter without notifying it. */

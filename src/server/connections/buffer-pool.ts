@@ -70,7 +70,7 @@ export class BufferPool {
     return this.#inUse.has(part.buffer);
   }
 
-  /** Returns the pooled buffer that contains `part`. The caller must not use any part of it afterwards. */
+  /** Returns the pooled buffer that contains `part`. It may be freed at once, so the caller must not use any part of it afterwards. */
   recycle(part: Buffer): void {
     const memory = part.buffer;
     const users = this.#inUse.get(memory);

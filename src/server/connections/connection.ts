@@ -417,6 +417,7 @@ export class Connection {
   #sendPieces(pieces: AnswerPieces, timing: RequestTiming | undefined): void {
     this.#isSendingPieces = true;
     const write = (piece: Buffer): void => {
+      // The pool may free a recycled piece, whose length is then 0.
       const bytes = piece.length;
       const taken = this.#pipeline.outstanding(bytes);
       this.#socket.write(piece, (error) => {

@@ -12,8 +12,8 @@ const LARGE_REQUEST_BYTES = 1024 * 1024;
 /**
  * Counts the bytes of requests that have not begun over all connections, limited by `queued.max.request.bytes`. As in Apache
  * Kafka (SimpleMemoryPool, not strict), a request is admitted while any memory is left, so one request may exceed the limit and
- * no request is too large for it. A request that has begun holds back only large ones: it may wait for a small one, as Produce
- * waits for the Fetch requests of followers.
+ * no request is too large for it. Requests that have begun count only against large new ones, because a Produce request may wait
+ * for the small Fetch requests of followers.
  */
 export class RequestMemory {
   readonly #clock: Clock;

@@ -178,8 +178,7 @@ export class RecordBatch {
 
   /** The complete batch as a view. @throws CorruptRecordError if the buffer does not contain it */
   get bytes(): Buffer {
-    const end = this.#end();
-    return this.at === 0 && end === this.buffer.length ? this.buffer : this.buffer.subarray(this.at, end);
+    return this.buffer.subarray(this.at, this.#end());
   }
 
   /**
